@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestFilesAreSearchedForSecrets(t *testing.T) {
@@ -32,5 +34,21 @@ func TestFilesAreSearchedForSecrets(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+// A cause is found by comparing the URLs in commands and messages with those of the members.
+func TestAMembersURLStaysVisible(t *testing.T) {
+	p := plan{layout: &layout.Cluster{Members: []layout.Member{{PeerURL: "https://db-1:2380", ClientURL: "https://db-1:2379"}}}}
+	for url, want := range map[string]string{
+		"https://db-1:2380":  "https://db-1:2380",
+		"https://db-1:2379":  "https://db-1:2379",
+		"https://vault:8200": "***",
+	} {
+		masker := p.newMasker(Options{})
+		masker.LearnSecret("ADDRESS", url)
+		if got := masker.Known(url); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -46,7 +46,7 @@ func (p *plan) learnSecrets(masker *password.Masker, o Options) {
 	if p.layout != nil {
 		masker.KeepVisible(p.layout.SSHUser)
 		for _, m := range p.layout.Hosts() {
-			masker.KeepVisible(m.Hostname, m.Name, m.User, m.Unit, m.DataDir)
+			masker.KeepVisible(m.Hostname, m.Name, m.User, m.Unit, m.DataDir, m.PeerURL, m.ClientURL)
 			masker.KeepVisible(m.Aliases...)
 		}
 	}

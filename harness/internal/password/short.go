@@ -27,9 +27,9 @@ var shortArguments = strings.Fields(`
 `)
 
 var shortMessageWords = strings.Fields(`
-	after and app at bad be block busy can could desk dial does drill empty end errno error exist fatal flag found from input is
-	job least left line login loop lost must named need no none not of off ok on open or out point probe proxy space step stock
-	such tcp team the timed to unit value was write yes you
+	after and app at bad be block busy can could crc desk dial does drill empty end errno error exist fatal flag force found from
+	init input is job least left line login loop lost must named need no nodes none not of off ok on open or out point probe proxy
+	space step stock such tcp team the there timed to unary unit value was write yes you
 `)
 
 var (

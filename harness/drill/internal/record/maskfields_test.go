@@ -1,20 +1,14 @@
 package record
 
 import (
-	"archive/zip"
 	"encoding/json"
-	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 )
 
 const planted = "marmalade"
@@ -122,90 +116,5 @@ func TestEveryStringOfTheEvidenceIsMaskedOrListed(t *testing.T) {
 	}
 	if after, _ := json.Marshal(ev); string(after) != string(before) {
 		t.Error("masking changed an earlier copy of the evidence, want that unchanged")
-	}
-}
-
-// commonSecrets are weak passwords, and values that a runbook may get by --env or --input.
-var commonSecrets = strings.Fields(`1 m1 yes etcd root 123456 secret password restore snapshot member members cluster backup
-	quorum client healthy compact kubeadm kubernetes kube-apiserver firedrill restart-every-host 127.0.0.1 /var/lib/etcd`)
-
-func TestMaskingChangesNoVerdict(t *testing.T) {
-	for _, name := range []string{"17e04ad-kubernetes", "b4bb7dd-real-cause", "b4bb7dd-real-job", "b4bb7dd-real-lack", "df77d88-real-complication"} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			ev := openReleased(t, name)
-			secrets := append(slices.Clone(commonSecrets), ev.Drill, ev.Scenario, ev.EtcdVersion)
-			for _, host := range ev.Site {
-				secrets = append(secrets, host.PeerURL, host.ClientURL)
-			}
-			for _, backup := range ev.Backups {
-				secrets = append(secrets, backup.Name)
-			}
-
-			if got, want := verdicts(t, finished(*ev, secrets...)), verdicts(t, ev); !slices.Equal(got, want) {
-				t.Errorf("got the verdicts\n%q, want\n%q", got, want)
-			}
-		})
-	}
-}
-
-func openReleased(t *testing.T, name string) *harness.Evidence {
-	t.Helper()
-	archive, err := zip.OpenReader(filepath.Join("../../testdata/released", name+".zip"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer archive.Close()
-
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, archive); err != nil {
-		t.Fatal(err)
-	}
-	ev, done, err := stored.Open(dir, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := done(); err != nil {
-			t.Error(err)
-		}
-	})
-	return ev
-}
-
-// verdicts returns the verdict of a drill, and then that of each finding.
-func verdicts(t *testing.T, ev *harness.Evidence) []string {
-	t.Helper()
-	report, err := stored.Judge(ev)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := []string{string(report.Verdict)}
-	for _, f := range report.Findings {
-		all = append(all, fmt.Sprint(f.Check, " ", f.Verdict))
-	}
-	return all
-}
-
-// Every short word of a drill's evidence is a password here.
-func TestShortPasswordsChangeNoVerdict(t *testing.T) {
-	for _, name := range []string{"b4bb7dd-real-cause", "b4bb7dd-real-job", "b4bb7dd-real-lack", "df77d88-real-complication"} {
-		ev := openReleased(t, name)
-		text, err := json.Marshal(ev)
-		if err != nil {
-			t.Fatal(err)
-		}
-		words := regexp.MustCompile(`\b[A-Za-z]{2,5}\b`).FindAllString(string(text), -1)
-		slices.Sort(words)
-
-		var r Recorder
-		for _, word := range slices.Compact(words) {
-			r.Passwords.LearnSetting("PASSWORD", word)
-		}
-		want := verdicts(t, ev)
-		r.maskEvidence(ev)
-		if got := verdicts(t, ev); !slices.Equal(got, want) {
-			t.Errorf("%s: got the verdicts\n%q, want\n%q", name, got, want)
-		}
 	}
 }

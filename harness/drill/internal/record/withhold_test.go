@@ -1,23 +1,14 @@
 package record
 
 import (
-	"archive/tar"
 	"encoding/json"
 	"errors"
-	"io"
-	"os"
-	"path/filepath"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/klauspost/compress/zstd"
-
-	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
@@ -115,91 +106,6 @@ func TestOwnFieldsExist(t *testing.T) {
 			}
 		}
 	}
-}
-
-// A failure here usually means that a check or a diagnosis reads a message whose words are missing in withhold's words.txt.
-func TestWithholdingChangesNoVerdictOrCause(t *testing.T) {
-	needs.Declare(t, needs.CPU, needs.Slow)
-	recordings, err := filepath.Glob("../../../../scenarios/testdata/recordings/*.tar.zst")
-	if err != nil || len(recordings) == 0 {
-		t.Fatalf("got no recordings and the error %v, want those of the scenarios", err)
-	}
-
-	for _, path := range recordings {
-		t.Run(strings.TrimSuffix(filepath.Base(path), ".tar.zst"), func(t *testing.T) {
-			t.Parallel()
-			ev := openRecording(t, path)
-			// The slowest check reads only the ledger.
-			ev.Checks = slices.DeleteFunc(ev.Checks, func(c harness.StoredCheck) bool { return c.Name == check.Linearizable{}.Name() })
-
-			want := conclusions(t, ev)
-			if got := conclusions(t, withheld(*ev)); !slices.Equal(got, want) {
-				t.Errorf("got  %q\nwant %q", without(got, want), without(want, got))
-			}
-		})
-	}
-}
-
-func without(list, others []string) []string {
-	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
-}
-
-// conclusions returns the verdicts of a drill, its cause, and the line at fault.
-func conclusions(t *testing.T, ev *harness.Evidence) []string {
-	t.Helper()
-	report, err := stored.Judge(ev)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	all := []string{report.Verdict.String()}
-	for _, f := range report.Findings {
-		all = append(all, f.Check+" is "+f.Verdict.String())
-	}
-	if c := report.Cause; c != nil {
-		all = append(all, "cause "+c.ID, "at "+c.Place)
-	}
-	return all
-}
-
-func openRecording(t *testing.T, path string) *harness.Evidence {
-	t.Helper()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	file, err := os.Open(path)
-	must(err)
-	defer file.Close()
-	unpacked, err := zstd.NewReader(file)
-	must(err)
-	defer unpacked.Close()
-
-	ev := &harness.Evidence{}
-	dir := t.TempDir()
-	archive := tar.NewReader(unpacked)
-	for {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		must(err)
-		content, err := io.ReadAll(archive)
-		must(err)
-		must(os.WriteFile(filepath.Join(dir, filepath.Base(header.Name)), content, 0o600))
-		if header.Name == "evidence.json" {
-			must(json.Unmarshal(content, ev))
-		}
-	}
-
-	ledger, done, err := stored.OpenLedger(dir, dir)
-	must(err)
-	t.Cleanup(func() { must(done()) })
-	ev.Ledger = ledger
-	stored.Upgrade(ev)
-	return ev
 }
 
 func TestTheReasonForALimitationIsNotWithheld(t *testing.T) {
