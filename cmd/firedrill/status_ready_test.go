@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -189,6 +190,21 @@ func TestReadyNeedsThePlansOwnBackup(t *testing.T) {
 	s.expectRecord("Open 0", "passed when repeated")
 	t.Chdir("runbooks")
 	s.call("status --plan ../firedrill.yaml ../firedrill-runs", exitHeld)
+}
+
+func TestReadyNeedsARehearsalWithTodaysEtcd(t *testing.T) {
+	s := newReadyApp(t)
+	s.must(os.RemoveAll(defaultRunsDir))
+	s.call("test", exitHeld)
+	rehearseWith := func(version string) {
+		s.changeRehearsal = func(r *reports.Rehearsal) { r.EtcdVersion = version }
+		s.call("rehearse", exitHeld)
+	}
+
+	rehearseWith("3.5.21")
+	s.call("status", exitInconclusive, "rehearsal: etcd-version")
+	rehearseWith(embedded.Version)
+	s.call("status", exitHeld)
 }
 
 func TestReadyAgainAfterARepair(t *testing.T) {

@@ -126,3 +126,19 @@ func TestALongTextIsSearchedAgainWhenItsVariableProvesToBeAPassword(t *testing.T
 		}
 	}
 }
+
+// An import only warns of such a token, because it may be an ID. A drill masks it.
+func TestATokenInAnyURLOfAFileIsMasked(t *testing.T) {
+	for url, marked := range map[string]string{
+		"https://store.example/shares/RANDOM/etcd.db":    "no such share: «RANDOM»",
+		"https://store.example/etcd.db?share=HEX":        "no such share: «HEX»",
+		"https://store.example/members/8e9e05c52164694d": "no such member: 8e9e05c52164694d",
+	} {
+		var m Masker
+		m.LearnFile("backup.sh", "curl "+madeUp.Replace(url)+"\n")
+		marked = madeUp.Replace(marked)
+		if got, want := m.Known(unmark.Replace(marked)), markedSecret.ReplaceAllString(marked, mask); got != want {
+			t.Errorf("after %s: got %q, want %q", url, got, want)
+		}
+	}
+}
