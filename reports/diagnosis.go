@@ -5,7 +5,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 )
 
-// Cause is the mistake that explains a Violated drill. It has the user's host names.
+// Cause is the mistake that explains a Violated drill. It has the user's host names. If a harness.Limitation has made the drill
+// Inconclusive, it is the mistake that would explain the drill otherwise, and Text says that it is only possible.
 type Cause struct {
 	ID     string `json:"id"`     // identifies the diagnosis, such as force-new-cluster-left
 	Text   string `json:"text"`   // what went wrong

@@ -34,7 +34,7 @@ type Report struct {
 	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports from older versions
 	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports from older versions
 	Verdict     harness.Verdict `json:"verdict"`
-	Cause       *Cause          `json:"cause,omitempty"`     // of a Violated drill; nil: no diagnosis matches
+	Cause       *Cause          `json:"cause,omitempty"`     // nil: the drill passed, or no diagnosis matches
 	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
 
 	// StoppedAt is nil unless the recovery failed, and the evidence says where.

@@ -45,6 +45,7 @@ func (c drillCase) replay() {
 	}
 	if report.Verdict == harness.Violated {
 		expectAnEarlyStallToExcuseNothing(report)
+		expectALimitationToKeepTheCause(report)
 	}
 }
 
@@ -73,6 +74,28 @@ func expectAnEarlyStallToExcuseNothing(violated reports.Report) {
 	Expect(err).NotTo(HaveOccurred())
 	expectVerdict(stalled, harness.Violated)
 	Expect(stalled.Cause).To(Equal(violated.Cause))
+}
+
+// expectALimitationToKeepTheCause judges a violated drill again, with a limitation that can explain any failure.
+func expectALimitationToKeepTheCause(violated reports.Report) {
+	ev := evidenceOf(GinkgoT(), violated)
+	ev.Limitations = append(ev.Limitations, harness.Limitation{Reason: "a task was skipped"})
+	limited, err := drill.Judge(ev)
+	Expect(err).NotTo(HaveOccurred())
+	if limited.Verdict == harness.Violated { // no limitation explains permanent harm
+		return
+	}
+
+	expectUntested("a task was skipped")(limited)
+	screen := strings.Join(strings.Fields(render.Style{Brief: true}.Summary(limited)), " ")
+	if violated.Cause == nil {
+		Expect(limited.Cause).To(BeNil())
+		return
+	}
+	want := *violated.Cause
+	want.Text = "Possible cause: " + want.Text
+	Expect(limited.Cause).To(Equal(&want))
+	Expect(screen).To(And(ContainSubstring("Possible cause: "), ContainSubstring("a task was skipped"), ContainSubstring(want.Place)))
 }
 
 // expectFactsOnAScreen holds that a terminal of 80 columns and 25 rows shows a result with each kind of its facts.

@@ -426,7 +426,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 		d.recorder.SetLoadAtDeadline(d.otherLoad.Load().Warning())
 	}
 	ev := d.recorder.Preliminary(d.site.Backups.List(), d.machine.SoFar(d.recorder.Dir), nil, nil)
-	if d.plan.mayLack && (stored.HasFatalLack(&ev) || stored.WasStarved(&ev) || stored.WasLimited(&ev) || ev.EngineDiskFull) {
+	if d.plan.mayLack && stored.WasHindered(&ev) {
 		d.reviseChecks(machinesLacked)
 	}
 	if ev.Schedule != nil && ev.Procedure.Refused != "" {

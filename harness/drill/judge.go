@@ -37,7 +37,6 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	calls, failureCalls := derived.Calls(&ev)
 	d.recorder.SetCalls(calls, failureCalls, derived.IgnoredPlaces(&ev))
 	ev = d.recorder.Evidence()
-	d.limitations = ev.Limitations
 	if d.recorder.Output != nil {
 		ev = d.recorder.Withhold(stored.Decide(&ev))
 	}

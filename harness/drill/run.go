@@ -63,8 +63,6 @@ type drill struct {
 	leavesHosts bool // the hosts keep running for the second drill of --twice
 	// formerLimitations are those of the first drill on the same hosts.
 	formerLimitations []harness.Limitation
-	// limitations are those of the finished drill, before their terms are redacted.
-	limitations []harness.Limitation
 
 	noSpaceErrors atomic.Int64 // how often etcd found no space after the recovery had begun
 }

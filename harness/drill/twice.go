@@ -61,7 +61,7 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	second := newDrill(p, o)
 	second.occurrence = harness.SecondTime
 	second.recorder.DatabaseBytes = first.recorder.DatabaseBytes
-	second.formerLimitations = first.limitations
+	second.formerLimitations = first.recorder.Evidence().Limitations
 	second.bootstrap.Inherit(first.bootstrap)
 	second.site.Inherit(first.site)
 	return second.run(ctx, rt)

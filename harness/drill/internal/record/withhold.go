@@ -52,25 +52,21 @@ var ownFields = map[string]string{
 // ownEvents are the kinds of event that need no redaction, for the same reason.
 var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harness.ServiceEvent, harness.TrialEvent, harness.KubernetesEvent}
 
-// Withhold redacts a user's data from the finished evidence. Some results can only be determined from unredacted output. So the
-// caller passes in those of stored.Decide, and they are stored instead of the traces.
-//
-// Only the returned copy may be stored, because hosts can still add unredacted data to the Recorder.
-func (r *Recorder) Withhold(decided harness.Evidence) (redacted harness.Evidence) {
+// Withhold returns a copy of the finished evidence without a user's data. Only that copy may be stored. Some results can only be
+// determined from unredacted output. So the caller passes in those of stored.Decide, and the copy has them instead of the traces.
+func (r *Recorder) Withhold(decided harness.Evidence) harness.Evidence {
 	r.learnOwnWords()
-	r.update(func(ev *harness.Evidence) {
-		ev.OutputWithheld = true
-		ev.Limitations = decided.Limitations
-		ev.Runbook.Lacks = decided.Runbook.Lacks
-		ev.RunbookTrace = nil
-		ev.BackupJob = editedCopy(decided.BackupJob, func(job *harness.BackupJobRecord) {
-			job.Trace = nil
-			job.TraceAfter = nil
-		})
-		withholdIn(r.Output, ev)
-		redacted = withOwnMaps(*ev)
+	ev := r.Evidence()
+	ev.OutputWithheld = true
+	ev.Limitations = decided.Limitations
+	ev.Runbook.Lacks = decided.Runbook.Lacks
+	ev.RunbookTrace = nil
+	ev.BackupJob = editedCopy(decided.BackupJob, func(job *harness.BackupJobRecord) {
+		job.Trace = nil
+		job.TraceAfter = nil
 	})
-	return redacted
+	withholdIn(r.Output, &ev)
+	return ev
 }
 
 // learnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.

@@ -122,7 +122,7 @@ func TestWithholdingKeepsWhetherALimitationExplainsAFailure(t *testing.T) {
 			Limitations: []harness.Limitation{{Reason: "the drill has renamed a backup", Terms: []string{term}}},
 			Procedure:   harness.ProcedureRecord{Failure: &harness.StepFailure{Output: "open etcd-hunter2.db: no such file or directory"}},
 		})
-		if got := stored.WasLimited(ev); got != want {
+		if got := stored.WasHindered(ev); got != want {
 			t.Errorf("got %t for the term %s, want %t", got, term, want)
 		}
 	}

@@ -18,7 +18,7 @@ func TestAFullEngineDiskExcusesOnlyAFailedRunbookThatDidNoHarm(t *testing.T) {
 		"it deleted the data":   {true, "line 3", "data-still-there", harness.Violated},
 	} {
 		ev := &harness.Evidence{EngineDiskFull: c.full, Procedure: harness.ProcedureRecord{Failed: c.failed}}
-		findings := excuseEngineDisk(ev, []harness.Finding{{Check: c.violated, Kind: harness.Promise, Verdict: harness.Violated}})
+		findings := withExcuse(ev, []harness.Finding{{Check: c.violated, Kind: harness.Promise, Verdict: harness.Violated}})
 		if got := harness.Judge(findings, false); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
@@ -27,7 +27,7 @@ func TestAFullEngineDiskExcusesOnlyAFailedRunbookThatDidNoHarm(t *testing.T) {
 
 func TestAFullEngineDiskLeavesAHeldFindingAlone(t *testing.T) {
 	ev := &harness.Evidence{EngineDiskFull: true, Procedure: harness.ProcedureRecord{Failed: "line 3"}}
-	findings := excuseEngineDisk(ev, []harness.Finding{{Check: "service-restored", Kind: harness.Promise, Verdict: harness.Held}})
+	findings := withExcuse(ev, []harness.Finding{{Check: "service-restored", Kind: harness.Promise, Verdict: harness.Held}})
 	if got := findings[len(findings)-1]; got.Verdict != harness.Held {
 		t.Errorf("got %+v, want it held", got)
 	}

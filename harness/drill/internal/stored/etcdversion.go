@@ -41,7 +41,8 @@ func excuseVersion(ev *harness.Evidence, r reports.Report) (excused []harness.Fi
 
 	reason := fmt.Sprintf("the drill ran etcd %s instead of %s, and %s", ev.EtcdVersion, ev.NodesEtcdVersion, difference)
 	if !jobFailed {
-		return excuseAllBut(versionIndependent, r.Findings, "the recovery", reason), difference
+		e := excuse{subject: "the recovery", reason: reason, unexplained: versionIndependent}
+		return e.apply(r.Findings), difference
 	}
 	excused = slices.Clone(r.Findings)
 	f := &excused[delivers]

@@ -2,10 +2,39 @@ package stored
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
+
+// withExcuse returns findings as Judge reports them.
+func withExcuse(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
+	return findExcuse(ev, harness.Judge(findings, ev.Strict)).apply(findings)
+}
+
+func TestOnlyTheFirstExcuseIsUsed(t *testing.T) {
+	ev := failedWith(deadline, stalled(30, 60))
+	ev.Runbook.Lacks = []harness.Lack{{Kind: harness.LacksProgram, Name: "pigz", Fatal: true}}
+	ev.Procedure.Failed = "r.sh:3 failed"
+	ev.EngineDiskFull = true
+	ev.Limitations = []harness.Limitation{{Reason: "a task was skipped"}}
+	for _, c := range []struct {
+		want   string
+		remove func()
+	}{
+		{"lack pigz", func() { ev.Runbook.Lacks = nil }},
+		{"this machine", func() { ev.Machine = harness.MachineRecord{} }},
+		{"Docker's disk", func() { ev.EngineDiskFull = false }},
+		{"a task was skipped", func() { ev.Limitations = nil }},
+	} {
+		got := withExcuse(ev, []harness.Finding{{Check: "members-are", Kind: harness.Promise, Verdict: harness.Violated}})
+		if !strings.Contains(got[0].Detail, c.want) || strings.Count(got[1].Detail, "not evaluated") != 1 {
+			t.Errorf("got %+v, want only the excuse %q", got, c.want)
+		}
+		c.remove()
+	}
+}
 
 func TestAnExcuseChangesOnlyViolationsThatAreNoHarm(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -17,7 +46,8 @@ func TestAnExcuseChangesOnlyViolationsThatAreNoHarm(t *testing.T) {
 		"a premise":            {harness.Finding{Check: "etcd-died", Kind: harness.Premise, Verdict: harness.Violated}, harness.Violated},
 		"harm with an outcome": {harness.Finding{Check: "backups-kept", Kind: harness.Promise, Verdict: harness.Violated, Outcome: "gone"}, harness.Violated},
 	} {
-		excused := excuseAllBut(permanentHarm, []harness.Finding{c.finding}, "the runbook", "a program is missing")
+		e := excuse{subject: "the runbook", reason: "a program is missing", unexplained: permanentHarm}
+		excused := e.apply([]harness.Finding{c.finding})
 		at := slices.IndexFunc(excused, func(f harness.Finding) bool { return f.Check == c.finding.Check })
 		if got := excused[at].Verdict; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)

@@ -30,9 +30,8 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 	return &decided
 }
 
-// excuseLacks makes violations inconclusive if a dependency that the runbook may have needed was missing. It changes nothing if
-// the runbook completed and the drill passed.
-func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
+// missingDependency excuses a runbook that did not pass, if a dependency that it may have needed was missing.
+func missingDependency(ev *harness.Evidence, verdict harness.Verdict) *excuse {
 	var names []string
 	for _, l := range ev.Runbook.FatalLacks() {
 		if name := lack.Describe(l); !slices.Contains(names, name) {
@@ -40,10 +39,10 @@ func excuseLacks(ev *harness.Evidence, findings []harness.Finding) []harness.Fin
 		}
 	}
 
-	if len(names) == 0 || (ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held) {
-		return findings
+	if len(names) == 0 || hasPassed(ev, verdict) {
+		return nil
 	}
-	return excuseAllBut(unexplainedByLacks(ev), findings, "the runbook", "the drill's machines lack "+words.And(names))
+	return &excuse{subject: "the runbook", reason: "the drill's machines lack " + words.And(names), unexplained: unexplainedByLacks(ev)}
 }
 
 // unexplainedByLacks returns the checks whose violation the missing dependencies cannot explain: permanent harm, and the
@@ -59,6 +58,3 @@ func unexplainedByLacks(ev *harness.Evidence) []string {
 	}
 	return names
 }
-
-// HasFatalLack reports whether a dependency that the drill's machines lack may have prevented the recovery.
-func HasFatalLack(ev *harness.Evidence) bool { return len(withLacks(ev).Runbook.FatalLacks()) > 0 }

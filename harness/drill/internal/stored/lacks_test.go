@@ -26,7 +26,7 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 		ev := &harness.Evidence{}
 		ev.Procedure.Completed = c.completed
 		ev.Runbook.Lacks = []harness.Lack{{Kind: harness.LacksProgram, Name: "kubectl", Fatal: c.fatal}}
-		findings := excuseLacks(ev, []harness.Finding{{Check: c.check, Kind: harness.Promise, Verdict: c.found}})
+		findings := withExcuse(ev, []harness.Finding{{Check: c.check, Kind: harness.Promise, Verdict: c.found}})
 		if got := harness.Judge(findings, false); got != c.want {
 			t.Errorf("%+v: got %v, want %v", c, got, c.want)
 		}
@@ -36,7 +36,7 @@ func TestAFatalLackExcusesEverythingButHarm(t *testing.T) {
 func TestAFatalLackExcusesAnUnsafeStop(t *testing.T) {
 	ev := &harness.Evidence{Runbook: harness.RunbookRecord{Lacks: []harness.Lack{{Kind: harness.LacksProgram, Name: "aws", Fatal: true}}}}
 	unsafe := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Violated, Outcome: "left-down"}}
-	if got := harness.Judge(excuseLacks(ev, unsafe), false); got != harness.Inconclusive {
+	if got := harness.Judge(withExcuse(ev, unsafe), false); got != harness.Inconclusive {
 		t.Errorf("got %v, want inconclusive", got)
 	}
 }

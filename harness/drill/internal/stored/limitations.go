@@ -7,20 +7,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-// excuseLimitations makes a drill inconclusive if its result may follow from something that it could not reproduce.
-func excuseLimitations(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
-	passed := ev.Procedure.Completed && harness.Judge(findings, ev.Strict) == harness.Held
+// limitation excuses a drill whose result may follow from something that it could not reproduce.
+func limitation(ev *harness.Evidence, verdict harness.Verdict) *excuse {
 	for _, l := range ev.Limitations {
-		if l.PreventsPass || (!passed && mayExplain(ev, l)) {
-			return excuseAllBut(permanentHarm, findings, "the recovery", l.Reason)
+		if l.PreventsPass || (!hasPassed(ev, verdict) && mayExplain(ev, l)) {
+			return &excuse{subject: "the recovery", reason: l.Reason, unexplained: permanentHarm, isLimitation: true}
 		}
 	}
-	return findings
-}
-
-// WasLimited reports whether a limitation of the drill may have kept the recovery from completing.
-func WasLimited(ev *harness.Evidence) bool {
-	return !ev.Procedure.Completed && slices.ContainsFunc(ev.Limitations, func(l harness.Limitation) bool { return mayExplain(ev, l) })
+	return nil
 }
 
 func mayExplain(ev *harness.Evidence, l harness.Limitation) bool {

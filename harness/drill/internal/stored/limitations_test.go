@@ -35,7 +35,7 @@ func TestALimitationExcusesOnlyWhatItCanExplain(t *testing.T) {
 			},
 		}
 		ev.Procedure.Completed = true
-		findings := excuseLimitations(ev, []harness.Finding{{Check: c.check, Kind: harness.Promise, Verdict: c.is}})
+		findings := withExcuse(ev, []harness.Finding{{Check: c.check, Kind: harness.Promise, Verdict: c.is}})
 		if got := harness.Judge(findings, false); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}

@@ -32,7 +32,7 @@ func TestOverloadDoesNotExplainTheTimeoutOfALostMember(t *testing.T) {
 		ev.Steps[0].Command = c.command
 		ev.Steps = slices.Concat(c.steps, ev.Steps)
 		ev.Starts = c.starts
-		if got := WasStarved(ev); got != c.want {
+		if got := WasHindered(ev); got != c.want {
 			t.Errorf("%s: got excused %t, want %t", name, got, c.want)
 		}
 	}

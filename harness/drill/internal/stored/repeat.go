@@ -62,5 +62,6 @@ func delayExcusedACheck(ev *harness.Evidence) bool {
 	undelayed := *ev
 	undelayed.Machine = harness.MachineRecord{CPUs: ev.Machine.CPUs, Stalls: []harness.Stall{}}
 	found, _, err := findings(&undelayed)
+	found = findExcuse(&undelayed, harness.Judge(found, ev.Strict)).apply(found)
 	return err == nil && harness.Judge(found, ev.Strict) != harness.Inconclusive
 }

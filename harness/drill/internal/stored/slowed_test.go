@@ -37,7 +37,7 @@ func TestOtherLoadExcusesAMissedDeadlineOnlyWhileTheRunbookAdvances(t *testing.T
 		}
 
 		found := []harness.Finding{{Check: "service-restored", Kind: harness.Promise, Verdict: harness.Violated}}
-		if got := harness.Judge(excuseStarvation(ev, found), false); got != c.want {
+		if got := harness.Judge(withExcuse(ev, found), false); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

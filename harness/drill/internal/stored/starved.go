@@ -22,16 +22,20 @@ const minTimeout = 2 * time.Second
 // sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
 const sudoTimeout = "waiting for privilege escalation prompt"
 
-// excuseStarvation makes violations inconclusive if a recovery command failed because this machine was overloaded (starved). If
-// the runbook continued after that command, the findings change only if the drill would otherwise fail.
-func excuseStarvation(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
-	if reason := starvedFailure(ev); reason != "" {
-		return excuseAllBut(unexplainedByStarvation(ev), findings, "the recovery", reason+": "+words.FirstLine(ev.Procedure.Failed))
+// overload excuses a recovery whose command failed because this machine was overloaded (starved). If the runbook continued after
+// that command, it applies only to a drill that would otherwise fail.
+func overload(ev *harness.Evidence, verdict harness.Verdict) *excuse {
+	reason := starvedFailure(ev)
+	if reason != "" {
+		reason += ": " + words.FirstLine(ev.Procedure.Failed)
+	} else if verdict == harness.Violated {
+		reason, _ = starvedStep(ev)
 	}
-	if reason, _ := starvedStep(ev); reason != "" && harness.Judge(findings, ev.Strict) == harness.Violated {
-		return excuseAllBut(unexplainedByStarvation(ev), findings, "the recovery", reason)
+
+	if reason == "" {
+		return nil
 	}
-	return findings
+	return &excuse{subject: "the recovery", reason: reason, unexplained: unexplainedByStarvation(ev)}
 }
 
 // etcdTimeout matches the last log message of an etcd that may have exited because of overload.
@@ -67,12 +71,6 @@ func firstStarved(ev *harness.Evidence) (at time.Duration) {
 		}
 	}
 	return at
-}
-
-// WasStarved reports whether a recovery command timed out while this machine was overloaded.
-func WasStarved(ev *harness.Evidence) bool {
-	reason, _ := starvedStep(ev)
-	return reason != "" || starvedFailure(ev) != ""
 }
 
 // machineInRecovery returns the machine's stalls and busy periods up to the end of the recovery. A running drill evaluates them
@@ -140,8 +138,8 @@ func starvedFailure(ev *harness.Evidence) string {
 
 	machine := machineInRecovery(ev)
 	if ev.Procedure.TimedOut {
-		overload := delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
-		return cmp.Or(overload, slowedUntilDeadline(ev))
+		starved := delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
+		return cmp.Or(starved, slowedUntilDeadline(ev))
 	}
 
 	failure := *ev.Procedure.Failure

@@ -122,7 +122,7 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 			ev.Checks = []harness.StoredCheck{completed}
 			ev.Procedure.Failed = "r.sh:3 failed"
 			found, _, err := findings(ev)
-			if got := harness.Judge(found, false); got != want || err != nil {
+			if got := harness.Judge(withExcuse(ev, found), false); got != want || err != nil {
 				t.Errorf("%s: got %v and %v, want %v", name, got, err, want)
 			}
 		}
@@ -131,7 +131,7 @@ func TestOnlyATimeoutOnAStarvedMachineIsExcused(t *testing.T) {
 
 func TestStarvationExcusesNoHarm(t *testing.T) {
 	lost := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Violated}}
-	if got := harness.Judge(excuseStarvation(failedWith(deadline, stalled(30, 60)), lost), false); got != harness.Violated {
+	if got := harness.Judge(withExcuse(failedWith(deadline, stalled(30, 60)), lost), false); got != harness.Violated {
 		t.Errorf("got %v, want violated", got)
 	}
 }
@@ -139,7 +139,7 @@ func TestStarvationExcusesNoHarm(t *testing.T) {
 // At a complication a recovery may stop, but not because this machine has stopped it.
 func TestAStarvedRecoveryThatStopsDoesNotHold(t *testing.T) {
 	intact := []harness.Finding{{Check: "data-still-there", Kind: harness.Promise, Verdict: harness.Held}}
-	if got := harness.Judge(excuseStarvation(failedWith(deadline, stalled(30, 60)), intact), false); got != harness.Inconclusive {
+	if got := harness.Judge(withExcuse(failedWith(deadline, stalled(30, 60)), intact), false); got != harness.Inconclusive {
 		t.Errorf("got %v, want inconclusive", got)
 	}
 }
@@ -173,7 +173,7 @@ func TestARunbookThatGoesOnAfterAStarvedCommandIsNotBlamed(t *testing.T) {
 	} {
 		c.ev.Procedure = harness.ProcedureRecord{Completed: true}
 		found := []harness.Finding{{Check: "members-are", Kind: harness.Promise, Verdict: c.members}}
-		if got := harness.Judge(excuseStarvation(c.ev, found), false); got != c.want {
+		if got := harness.Judge(withExcuse(c.ev, found), false); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -199,7 +199,7 @@ func TestStarvationDoesNotExcuseAnEtcdThatExitsAfterAnEarlierChange(t *testing.T
 		ev.Down = []harness.DownMember{{Host: "m1", LastWords: c.lastWords}}
 
 		found := []harness.Finding{{Check: "every-member-serves", Kind: harness.Promise, Verdict: harness.Violated}}
-		if got := harness.Judge(excuseStarvation(ev, found), false); got != c.want {
+		if got := harness.Judge(withExcuse(ev, found), false); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -272,7 +272,7 @@ func TestARecoveryWasStarvedIfItsFailureOrAStepTimedOut(t *testing.T) {
 		c.step.Took = time.Minute
 		ev.Steps = []harness.StepRecord{c.step}
 		ev.Procedure.Failure = c.failure
-		if got := WasStarved(ev); got != c.want {
+		if got := WasHindered(ev); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -290,7 +290,7 @@ func TestStarvationExcusesOnlyARunbookThatHasEnded(t *testing.T) {
 		ev := unfit(failedWith(deadline, stalled(50, 60)))
 		ev.Procedure.Failure.Output = sudoTimeout
 		c.alter(ev)
-		if got := WasStarved(ev); got != c.want {
+		if got := WasHindered(ev); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}
@@ -306,7 +306,7 @@ func TestAnExitSoonAfterTheLastStepHidesNoTimeout(t *testing.T) {
 	} {
 		ev := gaveUp(succeeded(failedWith("", stalled(70, 80))))
 		ev.Steps[0].Took = 50*time.Second - c.pause
-		if got := WasStarved(ev); got != c.want {
+		if got := WasHindered(ev); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -150,14 +150,29 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 		}
 		return report
 	}
-	report := reportOf(found)
+	e := findExcuse(ev, harness.Judge(found, ev.Strict))
+	report := reportOf(e.apply(found))
 	if excused, difference := excuseVersion(ev, report); difference != "" {
 		report = reportOf(excused)
 		if report.Verdict == harness.Inconclusive {
 			report.VersionMismatch.Difference = difference
 		}
 	}
+	if e != nil && e.isLimitation && report.Verdict == harness.Inconclusive {
+		report.Cause = possibleCause(ev, reportOf(found))
+	}
 	return report, nil
+}
+
+// possibleCause returns the cause of a report without an excuse, worded as a possibility. It returns nil if there is none, or if
+// etcd's version excuses that report.
+func possibleCause(ev *harness.Evidence, unexcused reports.Report) *reports.Cause {
+	if _, difference := excuseVersion(ev, unexcused); unexcused.Cause == nil || difference != "" {
+		return nil
+	}
+	cause := *unexcused.Cause
+	cause.Text = "Possible cause: " + cause.Text
+	return &cause
 }
 
 // changedSettings returns the settings that the recovery changed, nil if they were not seen both before and after it.
@@ -211,7 +226,7 @@ func lineOf(text []byte, err error) int {
 	return 1 + strings.Count(string(text[:min(offset, int64(len(text)))]), "\n")
 }
 
-// findings runs every stored check over the evidence.
+// findings runs every stored check over the evidence. It applies no excuse.
 func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 	var all []harness.Finding
 	var loss *harness.Loss
@@ -231,8 +246,7 @@ func findings(ev *harness.Evidence) ([]harness.Finding, *harness.Loss, error) {
 			Accepted: stored.Accepted,
 		})
 	}
-	all = excuseEngineDisk(ev, excuseLimitations(ev, all))
-	return excuseLacks(ev, excuseStarvation(ev, all)), loss, nil
+	return all, loss, nil
 }
 
 // mergeLoss combines the data loss that two checks report. It keeps the first result, and takes the backup policy's Bound from

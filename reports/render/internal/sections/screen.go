@@ -3,6 +3,7 @@ package sections
 import (
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
@@ -30,7 +31,7 @@ func failureOnScreen(result Result, r reports.Report) Result {
 	if c := result.Cause; c != nil {
 		c.Remedy = words.Clip(c.Remedy, maxScreenRemedy)
 	}
-	if r.Cause != nil { // the findings are its consequences
+	if r.Cause != nil && r.Verdict == harness.Violated { // the findings are its consequences
 		result.Because = otherFindings(r, nil)
 		result.Others = ""
 	}

@@ -14,7 +14,7 @@ import (
 type SourceLine struct {
 	Number  int
 	Text    string
-	Mark    string // "caused the failure", "stopped here" or ""
+	Mark    string // such as "caused the failure" or "stopped here"; "" for most lines
 	Took    string
 	Exits   []SourceExit
 	Effects []Observation
@@ -72,9 +72,11 @@ func sourceLines(r reports.Report, source reports.Source) (lines []SourceLine) {
 }
 
 func markOf(r reports.Report, line string) string {
-	switch c := r.Cause; {
-	case c != nil && harness.ParsePlace(c.Place).IsWithin(line):
+	switch isCause := r.Cause != nil && harness.ParsePlace(r.Cause.Place).IsWithin(line); {
+	case isCause && r.Verdict == harness.Violated:
 		return "caused the failure"
+	case isCause:
+		return "may have caused the failure"
 	case r.StoppedAt != nil && harness.ParsePlace(r.StoppedAt.Place).IsWithin(line):
 		return "stopped here"
 	}
