@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -98,7 +99,11 @@ type plan struct {
 // newPlan validates the options, and reads the files that they name.
 func newPlan(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
+	paths := append([]string{o.Snapshot, o.Unpacking.AgeIdentity, o.TokenFile, o.EncryptionConfig}, o.MoreEncryptionConfigs...)
 	switch {
+	case userdir.HasPrivateKey([]byte(strings.Join(paths, "\n"))): // any later error would quote it
+		return plan{}, hint.Add(errors.New("rehearse: got a private key instead of a path"),
+			"save the key in a file, and pass that file's path as --age-identity")
 	case o.Snapshot == "":
 		return plan{}, hint.Add(errors.New("rehearse: no snapshot was specified"),
 			"pass a snapshot file, a directory of snapshots, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")

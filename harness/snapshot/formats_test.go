@@ -291,6 +291,12 @@ func TestKeysOfAge(t *testing.T) {
 	key := func(text string) snapshot.Unpacking { return snapshot.Unpacking{AgeIdentity: onDisk(t, []byte(text))} }
 	expectError(t, file, key(must(age.GenerateX25519Identity()).String()), true, "none of the given keys can decrypt it")
 	expectError(t, file, snapshot.Unpacking{AgeIdentity: filepath.Join(t.TempDir(), "none")}, false, "no such file")
+	for _, misplaced := range []snapshot.Unpacking{{AgeIdentity: ageKey.String()}, {DecryptCommand: "cat " + ageKey.String()}} {
+		_, err := fetch(t.Context(), t, file, snapshot.Options{Unpacking: misplaced})
+		if err == nil || strings.Contains(err.Error(), ageKey.String()) {
+			t.Errorf("a key instead of its path: got %v, want an error without the key", err)
+		}
+	}
 	_, err := fetch(t.Context(), t, file, snapshot.Options{Unpacking: key("my-secret-word")})
 	if err == nil || snapshot.IsUnfit(err) || strings.Contains(err.Error(), "my-secret-word") {
 		t.Errorf("a malformed key: got %v, want an error that neither blames the backup nor shows the key", err)

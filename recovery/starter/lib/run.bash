@@ -13,6 +13,7 @@ declare -A was_said=() was_confirmed=()
 # run_script ARGUMENT... calls the script's function main, unless an option asks for something else.
 run_script() {
     local text
+    [[ ${*^^} != *AGE-SECRET-KEY-?(PQ-)1* ]] || die "an argument is a private key, and not a path: pass the key's file as --age-identity"
     read_options "$@"
     for text in "${warnings[@]}"; do echo "WARNING: $text"; done
     command_line=${0##*/}

@@ -200,6 +200,15 @@ func TestLoginIsLeftToSSH(t *testing.T) {
 	})
 }
 
+func TestAKeyInPlaceOfItsPathIsNotShown(t *testing.T) {
+	const refusal = `^error: an argument is a private key[^1]*exit status 1$`
+	expectCalls(t, generate(t, "systemd", "data-lost"), "main() { echo ran; }", map[string]string{
+		"run_script --age-identity AGE-SECRET-KEY-1QQQQ latest.db":                refusal,
+		"run_script --age-identity=$'# created: today\\nAGE-SECRET-KEY-PQ-1QQQQ'": refusal,
+		"run_script AGE-SECRET-KEY-1QQQQ":                                         refusal,
+	})
+}
+
 func TestOnlyTheNamedMembersLeave(t *testing.T) {
 	const prepare = `answers() { [[ $1 == *m1* ]]; }
 		has m1 serving; has m3 stopped; contact=m2

@@ -26,6 +26,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -136,6 +138,9 @@ func readKeys(path string) ([]age.Identity, error) {
 		return nil, nil
 	}
 	const advice = "pass the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'"
+	if userdir.HasPrivateKey([]byte(path)) {
+		return nil, hint.Add(errors.New("read the age identity file: got a private key instead of a path"), advice)
+	}
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
@@ -174,7 +179,8 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		if cmd.ProcessState.Success() {
 			return cmp.Or(l.outer.err, io.EOF)
 		}
-		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(stderr.Tail), 300))
+		printed := new(password.Masker).Text(stderr.Tail) // age quotes a key that it got instead of a path
+		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(printed), 300))
 		return hint.Add(cmp.Or(context.Cause(ctx), err),
 			"run the command manually with the backup as its standard input: the key may be wrong, or the backup damaged")
 	})

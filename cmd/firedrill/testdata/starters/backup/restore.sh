@@ -28,6 +28,9 @@ answers='yes yes'
 age-keygen -o /tmp/wrong.key
 changes_nothing run 1 restore.sh --age-identity /tmp/wrong.key "${archives[0]}"
 says 'wrong key'
+changes_nothing run 1 restore.sh --age-identity "$(tail -1 /tmp/wrong.key)" "${archives[0]}"
+says 'is a private key'
+omits AGE-SECRET-KEY
 for archive in "${archives[@]}"; do
     cp "$archive" /tmp/whole
     echo flipped | dd of="$archive" bs=1 seek=1000 conv=notrunc status=none
