@@ -43,6 +43,8 @@
 // After the first 256 KiB of a log or a dump, such as `*.log` or `*.sql`, it searches only the [LikelyLines]. Without --cluster,
 // it searches the runbook, the files that it sources, and the environment.
 //
+// An assignment in a sourced file is stored without its value, whatever its name is: see [WithoutValues].
+//
 // The value of `--env NAME` always counts as a password. In a sweep, every value of --env and --input does.
 //
 // A recognised password is also masked everywhere else, even if it is quoted, clipped or in base64. If it is printed before

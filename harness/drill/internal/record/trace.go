@@ -75,7 +75,8 @@ func (m traceMasker) commands(all []harness.TracedCommand) []harness.TracedComma
 }
 
 func (m traceMasker) shell(s *harness.TracedShell) {
-	s.Commands = m.commands(s.Commands)
+	// No check reads an assigned value, and it may come from a file of secrets, as with eval "$(cat .env)".
+	s.Commands = edited(m.commands(s.Commands), func(c *harness.TracedCommand) { c.Text = password.WithoutValues(c.Text) })
 	s.Awaited = edited(s.Awaited, m.sighting)
 	s.LastError = words.Clip(m.text(s.LastError), maxTracedCommand)
 }

@@ -14,6 +14,15 @@ func TestTracesAreMasked(t *testing.T) {
 	}
 }
 
+func TestARunbooksTraceHasNoAssignedValue(t *testing.T) {
+	r := &Recorder{}
+	shell := harness.TracedShell{Commands: []harness.TracedCommand{{Text: "BACKUP_KEY=marble-otter"}}}
+	r.SetRunbookTrace(&harness.RunbookTrace{Shells: []harness.TracedShell{shell}}, unchanged)
+	if got, want := r.Evidence().RunbookTrace.Shells[0].Commands[0].Text, "BACKUP_KEY=***"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestTracesAreBounded(t *testing.T) {
 	long := strings.Repeat("x", maxTracedCommand+1)
 	if strings.Contains(evidenceWithTraces(t, long), long) {

@@ -36,6 +36,7 @@ type runner struct {
 	network     networkMeter
 	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
 	programs    sync.Map           // caches the results of hasProgram
+	sourced     sync.Map           // has the names of the sourced files as keys
 	standIns    []layout.File      // replacements for the project's TLS files
 	listening   []string           // the machines' TCP ports before the fault
 

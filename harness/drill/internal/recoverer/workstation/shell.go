@@ -57,6 +57,7 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 	replies, reply := io.Pipe()
 	s.replies = reply
 	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
+	s.trace.sourced = &r.sourced
 	s.trace.secrets.passwords = &r.procedure.Recorder.Passwords
 	if host != "" {
 		s.trace.begin = s.begin

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
@@ -35,6 +36,9 @@ func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) 
 	}
 	for _, name := range names {
 		text, err := r.runbook.Read(name) // the file may be outside the project
+		if _, isSourced := r.sourced.Load(name); isSourced && name != r.runbook.Name {
+			text = []byte(password.WithoutValues(string(text)))
+		}
 		if err == nil && !slices.Contains(text, 0) && len(sources) < maxSources {
 			sources = append(sources, harness.RunbookSource{Name: name, Text: string(text)})
 		}

@@ -51,6 +51,8 @@ type trace struct {
 	host  string
 	seen  *sightings
 
+	sourced *sync.Map // gets the names of the sourced files as keys; may be nil
+
 	profile *profile // nil: lines are not timed
 	leave   func()   // stops the clock of the line that runs
 
@@ -68,6 +70,7 @@ type trace struct {
 	lastChange      string         // the last command that may change something
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
+	hidden          hiddenValue
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -97,7 +100,7 @@ func (t *trace) Write(p []byte) (int, error) {
 var ownPaths = lazyregexp.New(tracedFile + `(?:\.\d+)?: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
-	p = ownPaths.ReplaceAll(p, nil)
+	p = t.hidden.filter(ownPaths.ReplaceAll(p, nil))
 	_, _ = t.out.Write(p) // these writers cannot fail
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {
@@ -162,6 +165,7 @@ func (t *trace) event(fields []string) {
 		place: fields[3], text: text, expanded: expanded(text, known), unset: unset,
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
+	t.hideValues(&e, strings.Contains(flags, "s"))
 	e.level, _ = strconv.Atoi(fields[2])
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {

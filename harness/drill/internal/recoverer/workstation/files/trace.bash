@@ -42,6 +42,7 @@ __firedrill_trace() {
     # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
+    [[ ${FUNCNAME[1]} != source || ${BASH_SOURCE[2]-} == /usr/local/lib/firedrill/page ]] || flags+=s
     case $BASH_COMMAND in # only a command with the action shellscan.Asks needs this flag
         *read* | *mapfile* | *select*) [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i ;;
     esac

@@ -1,0 +1,24 @@
+package password
+
+import "testing"
+
+func TestWithoutValues(t *testing.T) {
+	for script, want := range map[string]string{
+		`A=one B='two' C="three" D=$'four' E=`:      `A=*** B='***' C="***" D=$'***' E=`,
+		`export A=one "B=two" C; declare -rx D=two`: `export A=*** "B=***" C; declare -rx D=***`,
+		`readonly A=(one "two") B+=three`:           `readonly A=(*** "***") B+=***`,
+		`declare -A M=([key]=one)`:                  `declare -A M=([key]=***)`,
+		`A="one-$B-$(cat /etc/id)"`:                 `A="***$B***$(cat /etc/id)"`,
+		`A=${A:-one} B=${B:?set B}; : "${C:=two}"`:  `A=${A:-***} B=${B:?set B}; : "${C:=***}"`,
+		`[ -n "$A" ] || A=one`:                      `[ -n "$A" ] || A=***`,
+		"A='one\ntwo'\n# B=three\nls":               "A='***\n'\n# B=***\nls",
+		"A='one\r\ntwo'\r\nB=three\r\n":             "A='***\n'\r\nB=***\n",
+		"export A='a key that\nwas cut":             "export A=***",
+		`ETCDCTL_API=3 etcdctl get a=b`:             `ETCDCTL_API=3 etcdctl get a=b`,
+		`f() { local tries=3; }`:                    `f() { local tries=3; }`,
+	} {
+		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
+			t.Errorf("%q: got %q, want %q", script, got, want)
+		}
+	}
+}
