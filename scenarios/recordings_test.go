@@ -88,6 +88,7 @@ func expectALimitationToKeepTheCause(violated reports.Report) {
 
 	expectUntested("a task was skipped")(limited)
 	screen := strings.Join(strings.Fields(render.Style{Brief: true}.Summary(limited)), " ")
+	Expect(screen).To(ContainSubstring("a task was skipped"))
 	if violated.Cause == nil {
 		Expect(limited.Cause).To(BeNil())
 		return
@@ -95,7 +96,7 @@ func expectALimitationToKeepTheCause(violated reports.Report) {
 	want := *violated.Cause
 	want.Text = "Possible cause: " + want.Text
 	Expect(limited.Cause).To(Equal(&want))
-	Expect(screen).To(And(ContainSubstring("Possible cause: "), ContainSubstring("a task was skipped"), ContainSubstring(want.Place)))
+	Expect(screen).To(And(ContainSubstring("Possible cause: "), ContainSubstring(want.Place)))
 }
 
 // expectFactsOnAScreen holds that a terminal of 80 columns and 25 rows shows a result with each kind of its facts.

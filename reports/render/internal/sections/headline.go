@@ -168,6 +168,9 @@ func decisiveFinding(verdict harness.Verdict, findings []harness.Finding, strict
 		if f.Kind == harness.Premise && f.Verdict != harness.Held {
 			return &findings[i]
 		}
+		if verdict == harness.Inconclusive && f.Verdict == verdict && f.Check == "procedure-completed" {
+			return &findings[i] // it says why the other checks were not evaluated
+		}
 		if f.CountsAsPromise(strict) && f.Verdict == verdict && (first == nil || rank(f.Check) < rank(first.Check)) {
 			first = &findings[i]
 		}

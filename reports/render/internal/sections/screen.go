@@ -24,14 +24,15 @@ const seeVerbose = "; see --verbose"
 func failureOnScreen(result Result, r reports.Report) Result {
 	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
 	room := maxScreenFinding
-	if r.Procedure.Outcome == "refused" { // no other line has the runbook's reason
+	isOnlyPossible := r.Cause != nil && r.Verdict == harness.Inconclusive
+	if r.Procedure.Outcome == "refused" || isOnlyPossible { // no other line has the reason
 		room = maxScreenSentence
 	}
 	result.Because = words.Clip(result.Because, room)
 	if c := result.Cause; c != nil {
 		c.Remedy = words.Clip(c.Remedy, maxScreenRemedy)
 	}
-	if r.Cause != nil && r.Verdict == harness.Violated { // the findings are its consequences
+	if r.Cause != nil && !isOnlyPossible { // the findings are its consequences
 		result.Because = otherFindings(r, nil)
 		result.Others = ""
 	}
