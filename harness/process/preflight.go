@@ -3,7 +3,6 @@
 package process
 
 import (
-	"debug/elf"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -49,8 +48,7 @@ func checkKernel() error {
 	return unix.Close(fd)
 }
 
-// checkPrograms looks at the etcd tools that the user wants on the hosts. There
-// is no loader and no library in a host, so they must be static.
+// checkPrograms looks at the etcd tools that the user wants on the hosts.
 func checkPrograms(dir string) error {
 	for _, tool := range etcdTools {
 		path := filepath.Join(dir, tool)
@@ -64,24 +62,6 @@ func checkPrograms(dir string) error {
 		}
 		if !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
 			return hint.Add(fmt.Errorf("cannot use etcd from %s: %s is not an executable file", dir, path), "chmod +x %s", path)
-		}
-		if err := checkStatic(path); err != nil {
-			return fmt.Errorf("cannot use etcd from %s: %w", dir, err)
-		}
-	}
-	return nil
-}
-
-func checkStatic(path string) error {
-	program, err := elf.Open(path)
-	if err != nil {
-		return fmt.Errorf("%s is not a Linux executable: %w", path, err)
-	}
-	defer program.Close()
-	for _, p := range program.Progs {
-		if p.Type == elf.PT_INTERP {
-			return hint.Add(fmt.Errorf("%s is dynamically linked, but the hosts have no shared libraries", path),
-				"use a release binary, or build it with CGO_ENABLED=0")
 		}
 	}
 	return nil

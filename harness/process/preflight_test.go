@@ -3,6 +3,7 @@
 package process
 
 import (
+	"bytes"
 	"net"
 	"os"
 	"os/exec"
@@ -53,7 +54,7 @@ func TestAnothersBase(t *testing.T) {
 func TestEtcdBin(t *testing.T) {
 	needs.Declare(t, needs.Hosts) // New requires a static binary
 	dynamic, err := exec.LookPath("true")
-	if err != nil || checkStatic(dynamic) == nil {
+	if loader, _ := loaderOf(dynamic); err != nil || loader == "" {
 		t.Skip("no dynamically linked program is at hand")
 	}
 	for name, c := range map[string]struct {
@@ -64,7 +65,8 @@ func TestEtcdBin(t *testing.T) {
 		"missing":      {os.Remove, []string{"there is no", "--etcd-bin"}},
 		"no program":   {func(p string) error { return os.WriteFile(p, []byte("#!/bin/sh\n"), 0o755) }, []string{"is not a Linux executable"}},
 		"not to run":   {func(p string) error { return os.Chmod(p, 0o644) }, []string{"is not an executable file", "chmod +x"}},
-		"dynamic":      {func(p string) error { return replaceByCopy(dynamic, p) }, []string{"dynamically linked", "CGO_ENABLED=0"}},
+		"dynamic":      {spoil: func(p string) error { return replaceByCopy(dynamic, p) }},
+		"no library":   {func(p string) error { return replaceByUnloadable(dynamic, p) }, []string{"cannot load it", "libZ.so", "CGO_ENABLED=0"}},
 		"a directory":  {replaceByDir, []string{"is not an executable file"}},
 		"a loose link": {func(p string) error { return replaceByLink("/nothing", p) }, []string{"there is no"}},
 	} {
@@ -95,6 +97,15 @@ func replaceByCopy(from, to string) error {
 		return err
 	}
 	return copyProgram(from, to)
+}
+
+// replaceByUnloadable writes a copy of a program that asks for a library which does not exist.
+func replaceByUnloadable(from, to string) error {
+	program, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(to, bytes.ReplaceAll(program, []byte("libc.so"), []byte("libZ.so")), 0o755)
 }
 
 func replaceByDir(path string) error {

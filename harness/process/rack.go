@@ -20,12 +20,13 @@ const rackDir = "rack"
 
 // rack creates and removes the chroots that act as a drill's hosts. It implements harness.Rack.
 type rack struct {
-	dir     string // holds the programs and the hosts
-	upgrade string // the directory of the etcd version to upgrade to, or ""
-	fence   fence
-	owner   *owner.Owner
-	block   *block
-	parent  *agent.Parent
+	dir       string   // holds the programs and the hosts
+	upgrade   string   // the directory of the etcd version to upgrade to, or ""
+	libraries []string // the files of this machine that dynamically linked etcd tools need
+	fence     fence
+	owner     *owner.Owner
+	block     *block
+	parent    *agent.Parent
 
 	taken int                 // addresses looked at so far; only findAddress uses it
 	hosts agent.Hosts[string] // the hosts, each with its loopback address
@@ -65,6 +66,9 @@ func newRack(r *Runtime, drill string) (_ *rack, err error) {
 			return nil, err
 		}
 	}
+	if k.libraries, err = librariesOfTools(r.opt.etcdDirs()); err != nil {
+		return nil, err
+	}
 	if k.block, err = claimBlock(anyPrefix); err != nil {
 		return nil, err
 	}
@@ -97,7 +101,7 @@ func (k *rack) build(ctx context.Context, spec harness.HostSpec) (*agent.Host, e
 	if _, err := os.Stat(tools); err != nil {
 		tools = m.programs
 	}
-	if err := format(m.root(), tools, k.upgrade); err != nil {
+	if err := errors.Join(format(m.root(), tools, k.upgrade), installLibraries(m.root(), k.libraries)); err != nil {
 		return nil, errors.Join(fmt.Errorf("create the host's disk: %w", err), owner.RemoveTree(m.dir))
 	}
 	host, err := agent.NewHost(ctx, spec, m)

@@ -38,6 +38,12 @@ func (o Options) etcdOn() map[string]string {
 	return *o.EtcdOn
 }
 
+// etcdDirs returns all directories from which hosts get etcd's tools.
+func (o Options) etcdDirs() []string {
+	dirs := append(slices.Sorted(maps.Values(o.etcdOn())), o.EtcdBin, o.UpgradeTo)
+	return slices.DeleteFunc(dirs, func(dir string) bool { return dir == "" })
+}
+
 // Runtime makes hosts out of processes. It implements harness.Runtime.
 type Runtime struct {
 	opt   Options // Dir is resolved and never empty
@@ -66,13 +72,13 @@ func New(opt Options) (*Runtime, error) {
 	if err := checkFileSystem(r.opt.Dir); err != nil {
 		return nil, err
 	}
-	for _, dir := range append(slices.Sorted(maps.Values(opt.etcdOn())), opt.EtcdBin, opt.UpgradeTo) {
-		if dir == "" {
-			continue
-		}
+	for _, dir := range opt.etcdDirs() {
 		if err := checkPrograms(dir); err != nil {
 			return nil, err
 		}
+	}
+	if _, err := librariesOfTools(opt.etcdDirs()); err != nil {
+		return nil, err
 	}
 	if r.fence, err = bestFence(r.opt.Dir); err != nil {
 		return nil, err
