@@ -4,35 +4,44 @@
 # report_if_empty checks the mounts, because a claim would create the data directory below them.
 report_if_empty() {
     local path
-    lacks_files && ! may_run_etcd || return 0
+    read_record
+    read_settings || true # a missing file is what this looks for
+    lacks_files && ! may_run_member || return 0
     for path in $mount_points; do
         mountpoint -q "$path" || die "$path is not mounted: mount it, or remove it from the fact mount_points"
     done
     echo "is_empty yes"
 }
 
+# lacks_files follows read_record and read_settings.
 lacks_files() {
     local files file
-    read_record
     [[ ${record[phase]} != installing ]] || return 0
     IFS=: read -ra files <<<"$tls_files"
     [[ $names_peer_url ]] || files+=("${config_files[@]}") # a last resort, because the list has the files of all hosts
     for file in "${files[@]}" ${manifest:+"$manifest"}; do
         [[ -e $file ]] || return 0
     done
-    read_settings
     lacks_settings
 }
 
+# A package may start etcd when it is installed, as Debian's does. That etcd is the only member of its own cluster, at the default
+# peer URL (DefaultInitialAdvertisePeerURLs in server/embed/config.go).
+has_default_database() { read_database "$db" && [[ $db_revision == 1 && $member_urls == http://localhost:2380 ]]; }
+
+runs_default_etcd() { lacks_files && is_database_open && has_default_database; }
+
 # Without certificates, etcd cannot be asked.
-may_run_etcd() { is_database_open || [[ $(try_ports "$peer_url") != answering ]]; }
+may_run_member() {
+    if is_database_open; then ! has_default_database; else [[ $(try_ports "$peer_url") != answering ]]; fi
+}
 
 # install_host_files DIRECTORY follows block_start. It stops the supervisor, which must not read half of the files.
 install_host_files() {
     local path starter=$unit
     unpacked=$1/root
     trap 'rm -rf "${unpacked%/root}"' EXIT
-    ! may_run_etcd || die "etcd has started meanwhile"
+    ! may_run_member || die "etcd has started meanwhile"
     mkdir "$unpacked"
     tar -xzpf "$1/files.tar.gz" -C "$unpacked"
 
@@ -53,7 +62,7 @@ install_path() {
     local saved=$unpacked$1 hidden=${1%/*}/.${1##*/} # the kubelet and systemd ignore hidden files
     if [[ -e $1 || -L $1 ]]; then
         [[ -f $saved && ! -L $saved && $(sha256sum <"$saved") != "$(sha256sum <"$1")" ]] || return 0
-        if [[ -e $db ]] || ! is_among "$1" "${config_files[@]}"; then
+        if ! is_among "$1" "${config_files[@]}" || { [[ -e $db ]] && ! has_default_database; }; then
             echo "WARNING: $1 differs from the backup, and is kept"
             return 0
         fi

@@ -35,7 +35,10 @@ probe() {
 observe() {
     local result
     state=stopped conflict='' metrics='' other_data=''
-    if ! find_endpoint; then
+    if [[ $is_default_etcd ]]; then
+        state=empty
+        return 0
+    elif ! find_endpoint; then
         state=unknown conflict="Docker does not tell the address of etcd's container"
         return 0
     fi
