@@ -11,12 +11,14 @@ pack_files() {
     list_files | sort -u | while IFS='' read -r file; do
         [[ ! -f $file ]] || list_with_parents "$file"
     done | sort -u >"$staging_dir/names"
-    tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names" ||
-        die "cannot copy the settings and the certificates"
+    copy_files || copy_files || copy_files || die "cannot copy the settings and the certificates"
 
     bytes=$(stat -c %s "$staging_dir/files.tar.gz")
     ((bytes < 15 << 20)) || die "the settings and the certificates have $(mebibytes "$bytes") MiB, but restore.sh reads only 15: reduce extra_files"
 }
+
+# copy_files also fails if a file changes meanwhile, or only one of its directories. So it is worth another try.
+copy_files() { tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names"; }
 
 # The API server's flag has the path in its container, and no Secret can be read without that file.
 require_encryption_config() {
