@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -72,6 +73,8 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 	isDefault := len(locations) == 0
 	if isDefault && exists(defaultDir) {
 		locations = []string{defaultDir}
+	} else if len(locations) > 1 && !exists(defaultDir) { // a new clone has only the results of others
+		locations = slices.DeleteFunc(locations, func(location string) bool { return filepath.Clean(location) == defaultDir })
 	}
 	stored := a.collection(c, locations)
 	stored.MayBeEmpty = isDefault

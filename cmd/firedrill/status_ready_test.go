@@ -1,7 +1,9 @@
 package main
 
 import (
+	"context"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -205,6 +208,31 @@ func TestReadyNeedsARehearsalWithTodaysEtcd(t *testing.T) {
 	s.call("status", exitInconclusive, "rehearsal: etcd-version")
 	rehearseWith(embedded.Version)
 	s.call("status", exitHeld)
+}
+
+func TestReadyWhereverTheKeyIs(t *testing.T) {
+	s := newReadyApp(t)
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	var usedKey string
+	s.rehearse = func(ctx context.Context, rt harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
+		usedKey = o.Unpacking.AgeIdentity
+		return s.rehearseFile(ctx, rt, o)
+	}
+	writeInput(t, planfile.Name, smallPlan+"rehearse: {age-identity: ~/etcd-backup.key}\n")
+
+	s.call("rehearse --age-identity copy.key", exitHeld)
+	s.call("status", exitHeld)
+	s.call("rehearse", exitHeld)
+	s.same("the plan's key", usedKey, filepath.Join(home, "etcd-backup.key"))
+	s.call("status", exitHeld)
+}
+
+func TestReadyInANewCloneWithTheResultsOfCI(t *testing.T) {
+	s := newReadyApp(t)
+	s.must(os.Rename("firedrill-runs", "artifact"))
+	s.call("status firedrill-runs artifact", exitHeld)
+	s.call("status firedrill-runs artifcat", exitBroke, "artifcat")
 }
 
 func TestReadyAgainAfterARepair(t *testing.T) {

@@ -200,12 +200,21 @@ func (r Reader) values(e entry) (values []string, err error) {
 	return values, nil
 }
 
-// resolve converts a path that is relative to the plan into a path that is valid in the working directory. Other values are
-// returned unchanged.
+// resolve converts a path that is relative to the plan or to the user's home into a path that is valid in the working directory.
+// Other values are returned unchanged.
 func (r Reader) resolve(key, value string) string {
-	dir := filepath.Dir(r.Path)
 	isBuiltIn := key == "cluster" && slices.Contains(r.Clusters, value)
-	if !option.Named(key).Is(option.Path) || isBuiltIn || dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
+	if !option.Named(key).Is(option.Path) || isBuiltIn {
+		return value
+	}
+	if inHome, ok := strings.CutPrefix(value, "~/"); ok {
+		if home, err := os.UserHomeDir(); err == nil { // otherwise the command that reads the file reports it as missing
+			return filepath.Join(home, inHome)
+		}
+	}
+
+	dir := filepath.Dir(r.Path)
+	if dir == "." || filepath.IsAbs(value) || strings.TrimSpace(value) == "" {
 		return value
 	}
 	isInPATH := key == "verify" && !strings.Contains(value, "/")
