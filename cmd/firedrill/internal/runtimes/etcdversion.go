@@ -2,7 +2,9 @@ package runtimes
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -34,9 +36,13 @@ func (o Options) validateEtcd() error {
 }
 
 // FetchEtcd downloads the release of --etcd-version, unless firedrill or the cache has it. Call it before New.
-func (o Options) FetchEtcd(ctx context.Context, say func(format string, args ...any)) (err error) {
-	if o.downloadsEtcd() {
-		_, err = o.Etcd.Fetch(ctx, say)
+func (o Options) FetchEtcd(ctx context.Context, say func(format string, args ...any)) error {
+	if !o.downloadsEtcd() {
+		return nil
+	}
+	_, err := o.Etcd.Fetch(ctx, say)
+	if _, isOffline := errors.AsType[*net.OpError](err); isOffline {
+		return hint.Add(err, "if this machine has that etcd, replace etcd-version by etcd-bin, with the directory of its programs")
 	}
 	return err
 }
