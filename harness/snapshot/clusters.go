@@ -92,7 +92,7 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 			}
 			continue
 		}
-		isPredecessor := ended && sameLineage(sample, own)
+		isPredecessor := (ended && sameLineage(sample, own)) || precedesRestore(sample, own)
 		if !sameCluster(sample, own) && !isPredecessor {
 			others = append(others, sample.name+" (members: "+Names(sample.facts.Members)+")")
 		}
@@ -112,6 +112,13 @@ func sameCluster(a, b *backup) bool {
 func sameLineage(a, b *backup) bool {
 	sameKubernetes := a.facts.LeaseUID != "" && a.facts.LeaseUID == b.facts.LeaseUID
 	return sameCluster(a, b) || overlap(a.facts.Members, b.facts.Members) || sameKubernetes
+}
+
+// precedesRestore reports whether a backup is from before a restore that led to the cluster of own. Such a restore keeps the names
+// and the peer URLs, bumps the revision, and marks all earlier ones as compacted.
+func precedesRestore(b, own *backup) bool {
+	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
+	return sameHosts && b.modified.Before(own.modified) && b.facts.Revision < own.facts.Compacted
 }
 
 func sameFolder(a, b *backup) bool { return path.Dir(a.series) == path.Dir(b.series) }

@@ -3,6 +3,7 @@ package snapshot
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 )
@@ -87,6 +88,29 @@ func TestBackupsOfOtherClustersAreNamedOnce(t *testing.T) {
 	} {
 		if got := len(choiceOf(append(c.others, own)...).otherClusters(t.Context(), own)); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestABackupFromJustBeforeARestoreIsNotOfADifferentCluster(t *testing.T) {
+	const url = "https://m1:2380"
+	own := aged(0, ofCluster("a.db", "m1"))
+	own.facts.PeerURLs, own.facts.Compacted = []string{url}, 1_000_000_000
+	for name, c := range map[string]struct {
+		age      time.Duration
+		url      string
+		revision int64
+		want     int
+	}{
+		"before the restore":        {time.Minute, url, 7, 0},
+		"on other hosts":            {time.Minute, "https://staging:2380", 7, 1},
+		"written after the restore": {-time.Minute, url, 7, 1},
+		"with later revisions":      {time.Minute, url, 1_000_000_007, 1},
+	} {
+		other := aged(c.age, ofCluster("b.db", "m1"))
+		other.facts.MemberIDs, other.facts.PeerURLs, other.facts.Revision = []string{"other"}, []string{c.url}, c.revision
+		if got := choiceOf(other, own).otherClusters(t.Context(), own); len(got) != c.want {
+			t.Errorf("%s: got the other clusters %q, want %d", name, got, c.want)
 		}
 	}
 }
