@@ -42,7 +42,7 @@ func (a *app) initCommand() *cobra.Command {
 		Long: "Write firedrill.yaml with its schema, runbooks for six disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
 			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
 			"--from first copies the configuration of your nodes over ssh. Like `firedrill cluster import`, it is read-only.\n" +
-			"If it finds no backup job, init adds one to the cluster's directory, and prints the commands that install it.\n" +
+			"If it finds no backup job, init adds one to the cluster's directory, and writes a script that installs it.\n" +
 			"Without --from or --cluster, init writes an example with its own cluster and a backup.\n\n" +
 			"A drill cannot find an error in the description of your nodes. So also run each runbook with --check, which compares\n" +
 			"it with your real servers and changes nothing.",
@@ -186,8 +186,12 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
 	}
+	var uncovered []string
 	for _, omitted := range draft.Omitted {
-		a.console.WarnOnce("the plan has no runbook for " + omitted.Disaster)
+		uncovered = append(uncovered, omitted.Disaster)
+	}
+	if len(uncovered) > 0 {
+		a.console.WarnOnce("the plan has no runbook for " + words.And(uncovered))
 	}
 
 	if draft.StarterJob != nil {

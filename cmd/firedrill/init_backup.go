@@ -3,9 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
@@ -48,7 +48,7 @@ func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job supp
 	if !filepath.IsLocal(relative) { // other plans may use it
 		return noJobBecause(cluster + " is outside the plan's directory; to get one, run init in a directory that contains it"), nil
 	}
-	if err := errors.Join(a.checkRunbooksAbsent(dir), dir.CheckAbsent(planfile.BackupSettings), dir.CheckWorkflow(relative)); err != nil {
+	if err := errors.Join(a.checkRunbooksAbsent(dir), dir.CheckBackupFilesAbsent(), dir.CheckWorkflow(relative)); err != nil {
 		return job, err
 	}
 
@@ -85,10 +85,10 @@ func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
 		return err
 	}
 	draft.BackupLocations = set.BackupLocations()
-	if facts.HasStarterJob() && draft.HasScript("restore.sh") {
+	if draft.StarterFiles[planfile.Installer] != "" {
 		draft.StarterJob = &planfile.StarterJob{
-			Settings:        set.BackupSettings(),
-			InstallCommands: set.InstallCommands(draft.Cluster, planfile.BackupSettings),
+			Settings:       set.BackupSettings(),
+			InstallCommand: set.InstallCommands(path.Dir(planfile.BackupSettings), draft.Cluster),
 		}
 	}
 	return nil
@@ -98,12 +98,12 @@ func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
 func (a *app) sayHowToInstall(draft planfile.Draft, job suppliedJob) {
 	if len(job.files) == 0 {
 		a.console.Say("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
-			"Otherwise, install it as runbooks/README.md describes.", draft.Cluster, planfile.BackupSettings)
+			"Otherwise, fill in that file, and run: %s", draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 		return
 	}
 	a.console.Say("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
 		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
 		"  2. Set the destination and the public key in %s.\n"+
-		"  3. In the plan's directory, run these commands, and then `firedrill cluster diff`:\n       %s",
-		draft.Cluster, planfile.BackupSettings, strings.ReplaceAll(draft.StarterJob.InstallCommands, "\n", "\n       "))
+		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s",
+		draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 }

@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -59,18 +58,22 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 		}
 	})
 
-	for _, name := range []string{"job", "restore"} {
+	upload := kept.asOperator("tar -xC /tmp")
+	upload.Stdin = strings.NewReader(outputOf(t, exec.Command("tar", "-c", "cluster", "-C", "runbooks", "install-backup.sh")))
+	outputOf(t, upload) // a drill gets neither
+
+	for _, name := range []string{"install", "job", "check", "restore", "practice"} {
 		t.Run(name, func(t *testing.T) { outputOf(t, kept.asOperator("timeout 10m bash backup/"+name+".sh")) })
 	}
 
-	t.Run("install", func(t *testing.T) {
+	writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
+	t.Run("diff", func(t *testing.T) {
 		const hosts = "ops@m1 ops@m2 ops@m3"
 		writeInput(t, "runbooks/backup.conf", outputOf(t, kept.asOperator("ssh root@m1 cat /etc/etcd-backup.conf")))
 		retryAsRoot(t, "m1", "systemctl disable --now etcd-backup.timer; rm -r /opt/etcd-backup /etc/etcd-backup.conf /etc/systemd/system/etcd-backup.*")
 		wantClusterDiff(t, exitViolated, hosts, "m1: the backup job etcd-backup.timer is missing")
 
-		commands := regexp.MustCompile("install_backup\\(\\)[^`]+").FindString(fileText(t, "runbooks/README.md"))
-		outputOf(t, exec.Command("bash", "-ec", commands))
+		outputOf(t, exec.Command("runbooks/install-backup.sh", "--age-identity", "key.txt", "./cluster", "m1"))
 		retryAsRoot(t, "m1", "echo AWS_PROFILE=ours >/etc/etcd-backup.env")
 		wantClusterDiff(t, exitHeld, "--update --prefer nodes "+hosts, "UPDATED")
 		if copied, _ := filepath.Glob("cluster/*/etc/etcd-backup.*"); copied != nil { // the pattern is valid
@@ -91,7 +94,6 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	})
 
 	t.Run("rehearse", func(t *testing.T) {
-		writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
 		writeInput(t, "backups/etcd.tar.age", outputOf(t, kept.asOperator("cat /tmp/store/*-m1.tar.age")))
 		wantOutput(t, `(?m)^HELD `, []string{"rehearse", "backups", "--age-identity", "key.txt", "--runtime", "process", "--strict"})
 	})

@@ -16,8 +16,8 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	const settings = "hosts: {m2: {ssh-login: {user: admin, port: 2222}}} # no final newline"
 	writeInput(t, "ours/nodes/cluster.yaml", settings)
 
-	const install = "install_backup m2 -l admin -p 2222 m2"
-	p.call("init ours --cluster ours/nodes", exitHeld, "Your nodes do NOT have it yet", "-C ./nodes/all", install)
+	const install = "runbooks/install-backup.sh ./nodes"
+	p.call("init ours --cluster ours/nodes", exitHeld, "Your nodes do NOT have it yet", install)
 	if strings.Contains(p.stderr.String(), "may contain secrets") {
 		t.Errorf("got a warning about the job's own files, want none:\n%s", p.stderr.String())
 	}
@@ -25,11 +25,35 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd")
 	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key", install)
 	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "destination=")
+	expectTexts(t, fileText(t, "ours/runbooks/install-backup.sh"), "lib/load.bash")
 
 	p.call("test quorum-lost --plan ours/firedrill.yaml", exitHeld)
 	last := p.jobs[len(p.jobs)-1].Options
 	p.same("the runbook of the last drill", filepath.Base(last.RunbookName), "restore.sh")
 	p.same("its victims", last.Victims, "[all]")
+}
+
+func TestAnOldEtcdGetsTheBackupJob(t *testing.T) {
+	for version, scripts := range map[string]string{
+		"3.4.23": "free-quota.sh install-backup.sh replace-member.sh",
+		"3.5.1":  "install-backup.sh replace-member.sh",
+		"3.4.10": "install-backup.sh",
+	} {
+		t.Run(version, func(t *testing.T) {
+			p := newPlanApp(t)
+			p.call("cluster new ours/nodes", exitHeld)
+			t.Chdir("ours")
+			writeInput(t, "nodes/cluster.yaml", "etcd-version: "+version+"\n")
+			p.call("init --cluster ./nodes", exitHeld, "Your nodes do NOT have it yet", "3.5.10 or later")
+			if version != "3.5.1" { // which has two reasons
+				p.same("the mentions of an upgrade", strings.Count(p.stderr.String(), "upgrade to"), "1")
+			}
+			written, _ := filepath.Glob("runbooks/*.sh") // the pattern is valid
+			p.same("the scripts", strings.ReplaceAll(strings.Join(written, " "), "runbooks/", ""), scripts)
+			expectTexts(t, fileText(t, "runbooks/facts.bash"), "hosts=(m1 m2 m3)")
+			p.call("status", exitInconclusive)
+		})
+	}
 }
 
 func TestInitLeavesAClusterAlone(t *testing.T) {

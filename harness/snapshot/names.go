@@ -17,6 +17,8 @@ var (
 	yearLast = lazyregexp.New(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
 	// See ParseSnapshot in pkg/snapstore of Gardener's etcd-backup-restore.
 	gardener = lazyregexp.New(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
+	// starterID captures what surrounds the cluster ID in an archive of the starter job. A recovery changes it, but not the series.
+	starterID = lazyregexp.New(`(etcd-\d{8}T\d{6}Z)-[0-9a-f]{16}(-[^/]+\.tar\.age)$`)
 
 	stamps = lazyregexp.New(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
 		`|\d*[-_ ]?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[-_ ]*\d+` +
@@ -35,18 +37,19 @@ var (
 
 // parseName sets the series, the date and the revisions. It reads a date as UTC, although the zone is not known.
 func (b *backup) parseName() {
-	b.series = stamps.ReplaceAllString(wrappings.ReplaceAllString(b.name, ""), "#")
-	if !stamps.MatchString(b.name) {
+	name := starterID.ReplaceAllString(b.name, "$1$2")
+	b.series = stamps.ReplaceAllString(wrappings.ReplaceAllString(name, ""), "#")
+	if !stamps.MatchString(name) {
 		b.series = counter.ReplaceAllString(b.series, "$1#$2")
 	}
 
 	number := func(digits string) int64 { n, _ := strconv.ParseInt(digits, 10, 64); return n } // at most 18 digits, so it cannot fail
-	if found := unixTime.FindStringSubmatch(b.name); found != nil {
+	if found := unixTime.FindStringSubmatch(name); found != nil {
 		b.dated = time.Unix(number(found[1]), 0)
-	} else if found := calendar.FindStringSubmatch(b.name); found != nil && !yearLast.MatchString(b.name) {
+	} else if found := calendar.FindStringSubmatch(name); found != nil && !yearLast.MatchString(name) {
 		b.dated, _ = time.Parse("20060102150405", (strings.Join(found[1:], "") + "000000")[:14])
 	}
-	if found := gardener.FindStringSubmatch(b.name); found != nil {
+	if found := gardener.FindStringSubmatch(name); found != nil {
 		b.delta = found[1] == "Incr"
 		b.first = number(found[2])
 		b.last = number(found[3])

@@ -22,6 +22,7 @@ restores_data=yes
 main() {
     (($# == 1)) || usage_error "name one snapshot"
     fetch_snapshot "$1"
+    warn_of_other_clusters "$1"
     choose_hosts
     set_up_empty_hosts "$1"
     finish_earlier_run "Finish the interrupted restore of $1?"
@@ -36,6 +37,9 @@ main() {
     verify_new_cluster
 }
 
-check_requirements() { check_backup_tools; }
+check_requirements() {
+    check_backup_tools
+    check_backup_job
+}
 
 run_script "$@"

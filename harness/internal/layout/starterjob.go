@@ -24,6 +24,9 @@ const (
 // StarterJobTemplate is the source of that job's script in recovery/starter. The script's last line names it.
 const StarterJobTemplate = "backup/backup.sh"
 
+// StarterJobInstaller is the script, next to the runbooks, with which the user installs that job.
+const StarterJobInstaller = "install-backup.sh"
+
 // StarterJobStore is the default destination of that job in a drill.
 const StarterJobStore = "/mnt/etcd-backups"
 

@@ -11,24 +11,40 @@ main() {
     ((EUID == 0)) || die "run this script as root"
     forget_success
     read_job_settings /opt/etcd-backup/facts.bash /etc/etcd-backup.conf
+    prepare_archive
+    archive=etcd-$stamp-$cluster_id-$host.tar.age
+    publish "$archive"
+    record_backup "$archive"
+
+    require_all_files
+    prune "$archive"
+    record_success
+}
+
+# test_job DIRECTORY is for install-backup.sh, which has put a new job and its settings there. It changes no backup.
+test_job() {
+    read_job_settings "$1/facts.bash" "$1/etcd-backup.conf"
+    prepare_archive
+    require_all_files
+    try_destination "$1/beginning"
+}
+
+prepare_archive() {
     check_destination
     begin_backup
     require_quorum
-
+    find_etcdctl
+    read_cluster_id
     pack_files
     save_snapshot
     verify_snapshot
-    publish "etcd-$stamp-$host.tar.age"
-
-    require_all_files
-    prune "etcd-$stamp-$host.tar.age"
-    record_success
 }
 
 library=${BASH_SOURCE[0]%/*}/../lib
 source "$library/../backup/job.bash"
 source "$library/../backup/files.bash"
 source "$library/../backup/store.bash"
+source "$library/../backup/prune.bash"
 source "$library/common.bash"
 source "$library/database.bash"
 source "$library/storage.bash"
@@ -37,4 +53,4 @@ source "$library/host/settings.bash"
 source "$library/host/tools.bash"
 source "$library/host/docker.bash"
 
-main "$@"
+if [[ $# == 2 && $1 == --test ]]; then test_job "$2"; else main "$@"; fi

@@ -3,9 +3,14 @@
 
 # This file exists only if the last run has succeeded, and has its time. Unlike the state of the service, it outlasts a reboot.
 success_file=/var/lib/etcd-backup.succeeded
+# This one has the time and the name of the last archive, even after a failure.
+last_backup_file=/var/lib/etcd-backup.last
 
 # A disk that has become read-only must not prevent a backup. record_success reports it.
 forget_success() { rm -f "$success_file" || true; }
+
+# record_backup NAME
+record_backup() { echo "$destination/$1" >"$last_backup_file" || true; }
 
 record_success() { touch "$success_file" || die "the backup is saved, but $success_file cannot be written"; }
 
@@ -13,17 +18,19 @@ record_success() { touch "$success_file" || die "the backup is saved, but $succe
 read_job_settings() {
     local file key program
     export LC_ALL=C
-    keep=28 timeout=1800 work_dir=/var/cache require_mount=yes extra_files=()
+    keep=28 keep_days=7 timeout=1800 work_dir=/var/cache require_mount=yes extra_files=()
     for file; do
         [[ -f $file ]] || die "$file is missing: install the backup job again"
         # shellcheck disable=SC1090
         source "$file"
     done
-    export_variables_of "${file%.conf}.env"
+    [[ $file == /etc/* ]] || file=backup.conf # in a test, the user must correct the original
+    export_variables_of /etc/etcd-backup.env
     destination=${destination%/} db=$data_dir/member/snap/db etcd_user=$ETCDCTL_USER
 
     [[ $destination == /?* || $destination == s3://?* ]] || die "set destination in $file to a mounted directory, or to s3://BUCKET/PREFIX"
-    [[ $keep =~ ^[1-9][0-9]{0,5}$ ]] || die "keep in $file must be a number from 1 to 999999, but is '$keep'"
+    [[ $keep =~ ^([1-9][0-9]{0,5}|all)$ ]] || die "keep in $file must be a number from 1 to 999999, or all, but is '$keep'"
+    [[ $keep_days =~ ^[1-9][0-9]{0,3}$ ]] || die "keep_days in $file must be a number from 1 to 9999, but is '$keep_days'"
     [[ $work_dir == /* && -d $work_dir ]] || die "work_dir in $file must be an existing directory, but is '$work_dir'"
     [[ $auth != password || $etcd_user == *:* ]] || die "etcd requires a login with the role root: set ETCDCTL_USER in /etc/etcd-backup.env"
     for program in age curl flock gzip sha256sum tar; do
@@ -55,7 +62,7 @@ begin_backup() {
     flock --nonblock 9 || die "another backup is running on this host"
     stamp=$(date -u +%Y%m%dT%H%M%SZ)
     staging_dir=$work_dir/etcd-backup.tmp
-    trap 'rm -rf "$staging_dir"; discard_partial_archive' EXIT
+    trap 'rm -rf "$staging_dir"; discard_unfinished_files' EXIT
     rm -rf "$staging_dir"
     mkdir "$staging_dir"
 }
@@ -70,13 +77,26 @@ require_quorum() {
     [[ $alarms != *CORRUPT* ]] || die "etcd has the alarm CORRUPT, so no backup was taken"
 }
 
-# save_snapshot makes the only copy on this host. It leaves room for etcd, which may use the same disk.
-save_snapshot() {
-    local needed free output tools_dir=$staging_dir is_claimed=yes
+find_etcdctl() {
+    tools_dir=$staging_dir is_claimed=yes
     install_tools
     has_tool etcdctl || die "${etcdctl:-etcdctl} is missing: install it from etcd's release"
+}
 
-    needed=$(($(mebibytes "$(stat -Lc %s "$db")") + 256))
+# restore.sh and rebuild.sh give a cluster a new ID, so a copy has other names for its files than the original.
+read_cluster_id() {
+    local output
+    if ! output=$(run_etcdctl 10 member list --write-out json 2>&1) || [[ ! $output =~ \"cluster_id\":([0-9]+) ]]; then
+        die "cannot read the cluster's ID: ${output##*$'\n'}"
+    fi
+    printf -v cluster_id %016x "${BASH_REMATCH[1]}"
+}
+
+# save_snapshot leaves room for etcd, which may use the same disk.
+save_snapshot() {
+    local needed free output copies=1
+    ! is_in_s3 || copies=2
+    needed=$((copies * $(mebibytes "$(stat -Lc %s "$db")") + 256))
     free=$(($(df -m --output=avail "$staging_dir" | tail -n 1)))
     ((free >= needed)) || die "the snapshot needs $needed MiB free in $work_dir, which has $free: free some space, or set work_dir"
     output=$(run_etcdctl "$timeout" snapshot save "$staging_dir/snapshot.db" 2>&1) || die "cannot save a snapshot: ${output##*$'\n'}"

@@ -1,13 +1,27 @@
-# Writes archives to the destination, and removes this host's old ones.
+# Reads and writes the files at the destination.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-partial_archive=''
+partial_file='' test_archive=''
 
 is_in_s3() { [[ $destination == s3://* ]]; }
 
 run_s3() { aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} s3 "$@"; }
 
 list_destination() { if is_in_s3; then run_s3 ls "$destination/" | names_in_s3; else ls -A "$destination/"; fi; }
+
+# print_stored NAME
+print_stored() { if is_in_s3; then run_s3 cp --only-show-errors "$destination/$1" -; else cat "$destination/$1"; fi; }
+
+# remove_stored NAME...
+remove_stored() {
+    local name filters=()
+    if is_in_s3; then
+        for name; do filters+=(--include "$name"); done
+        run_s3 rm --only-show-errors --recursive "$destination/" --exclude '*' "${filters[@]}"
+    else
+        (cd "$destination" && rm -- "$@")
+    fi
+}
 
 # The job never creates the directory, because its absence means that the storage is not mounted.
 check_destination() {
@@ -29,56 +43,38 @@ check_destination() {
 # The files come first, so that restore.sh can read them without the snapshot.
 print_archive() { tar --create --blocking-factor 128 --directory "$staging_dir" --file - files.tar.gz snapshot.db | age "${recipients[@]}"; }
 
-# publish NAME gives an archive its name only when it is complete. aws would also complete an upload whose input has broken off.
-publish() {
-    partial_archive=$destination/.etcd-$host.part
-    if is_in_s3; then
-        print_archive | run_s3 cp --only-show-errors - "$partial_archive" && run_s3 mv --only-show-errors "$partial_archive" "$destination/$1"
-    else
-        rm -f "$partial_archive" && print_archive | (umask 022 && dd of="$partial_archive" bs=1M conv=excl,fsync status=none) &&
-            mv -T "$partial_archive" "$destination/$1" && sync_destination
-    fi || die "cannot write to $destination: check its space and your access. The earlier backups are kept."
-    partial_archive=''
-    echo "Saved revision $db_revision as $destination/$1."
+# store NAME COMMAND... stores the output of a command. It gets that name only if it is complete.
+store() { if is_in_s3; then store_in_s3 "$@"; else store_in_directory "$@"; fi; }
+
+# aws would complete the upload of a pipe that has broken off, and a move in S3 needs further permissions. So it gets a file.
+store_in_s3() { "${@:2}" >"$staging_dir/upload" && run_s3 cp --only-show-errors "$staging_dir/upload" "$destination/$1"; }
+
+store_in_directory() {
+    partial_file=$destination/.etcd-$cluster_id-$host.part
+    rm -f "$partial_file" && "${@:2}" | (umask 022 && dd of="$partial_file" bs=1M conv=excl,fsync status=none) &&
+        mv -T "$partial_file" "$destination/$1" && sync_destination
 }
 
 # Some network file systems cannot sync a directory. Syncing the whole file system also waits for the writes of others.
 sync_destination() { sync "$destination" 2>/dev/null || sync -f "$destination"; }
 
-discard_partial_archive() {
-    [[ $partial_archive ]] || return 0
-    if is_in_s3; then run_s3 rm "$partial_archive"; else rm -f "$partial_archive"; fi &>/dev/null || true
+discard_unfinished_files() {
+    [[ -z $partial_file ]] || rm -f "$partial_file" || true
+    [[ -z $test_archive ]] || remove_stored "$test_archive" || true
+} &>/dev/null
+
+# publish NAME
+publish() {
+    store "$1" print_archive || die "cannot write to $destination: check its space and your access. The earlier backups are kept."
+    echo "Saved revision $db_revision as $destination/$1."
 }
 
-# prune NAME keeps that archive even if a wrong clock has given it an early name.
-prune() {
-    local listing old name filters=()
-    listing=$(list_destination) || die "the backup is saved, but $destination cannot be listed"
-    record_revision "$listing"
-    mapfile -t old < <(archives_of "$host" <<<"$listing" | grep -vxF -- "$1" | sort -r | tail -n "+$keep")
-    ((${#old[@]})) || return 0
-
-    if is_in_s3; then
-        for name in "${old[@]}"; do filters+=(--include "$name"); done
-        run_s3 rm --only-show-errors --recursive "$destination/" --exclude '*' "${filters[@]}"
-    else
-        (cd "$destination" && rm -- "${old[@]}")
-    fi || die "the backup is saved, but old ones cannot be removed from $destination"
-    echo "Removed ${#old[@]} of this host's old backups."
+# try_destination FILE does all that a backup does there, with an archive under a hidden name. The file gets its beginning.
+try_destination() {
+    test_archive=.etcd-$cluster_id-$host.test
+    publish "$test_archive"
+    print_stored "$test_archive" | { head -c 1M >"$1" && cat >/dev/null; } || die "cannot read from $destination: check your access"
+    read_history "$test_archive"
+    remove_stored "$test_archive" || [[ $keep == all ]] || die "cannot delete from $destination: allow that, or set keep=all"
+    test_archive=''
 }
-
-# record_revision LISTING fails if etcd has gone back, because the backups of a cluster that has lost its data must not displace the
-# good ones. Its file is at the destination, so that it outlives this host.
-record_revision() {
-    local file=$destination/.etcd-$host.revision highest=0
-    if grep -qxF -- "${file##*/}" <<<"$1"; then
-        highest=$(if is_in_s3; then run_s3 cp "$file" -; else cat "$file"; fi) || die "the backup is saved, but $file cannot be read"
-    fi
-    if [[ ! $highest =~ ^[0-9]+$ ]] || ((db_revision < highest)); then
-        die "etcd has gone back from revision $highest to $db_revision, so no old backup is removed. If that is intended, delete $file."
-    fi
-    if is_in_s3; then run_s3 cp --only-show-errors - "$file"; else write_file "$file"; fi <<<"$db_revision" ||
-        die "the backup is saved, but $file cannot be written"
-}
-
-write_file() { rm -f "$1.part" && dd of="$1.part" conv=excl,fsync status=none && mv -T "$1.part" "$1"; }

@@ -9,8 +9,9 @@ etcd_version=3    # such as 3.6
 auth=''           # password or certificate, if etcd has authentication
 has_backup_job='' # yes: a snapshot that your user cannot read is copied with sudo
 backups_in_s3=''  # yes: --check requires the program aws
-backups_use_age='' # yes: --check requires the program age
+backups_use_age='' # yes: they come from backup.sh, so --check requires age, and looks at that job
 s3_endpoint=''
+max_backup_hours=25 # --check fails if the last backup of every host is older
 
 # These have an entry for each host. They are always declared with "declare -A".
 declare -A ssh_host=() name=() peer_url=() client_url=()

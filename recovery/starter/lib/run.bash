@@ -63,7 +63,7 @@ read_options() {
                 ;;
             --age-identity)
                 [[ ${2:-} == [!-]* ]] || usage_error "--age-identity requires a file"
-                age_identity=$2
+                choose_key "$2"
                 shift
                 ;;
             -h | --help)

@@ -3,7 +3,6 @@
 
 snapshot=''       # its path
 has_host_files='' # it came from an archive of backup.sh
-age_identity=~/etcd-backup.key
 
 # fetch_snapshot NAME
 fetch_snapshot() {
@@ -25,6 +24,33 @@ fetch_snapshot() {
     decrypt "$1"
     unpack "$1"
     use_snapshot "$1"
+}
+
+# warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
+warn_of_other_clusters() {
+    local named=${1##*/} file own since archive_time archive_cluster archive_host
+    local -A last=()
+    parse_archive_name "$named" || return 0
+    own=$archive_cluster since=$archive_time file=${1%"$named"} file=${file:-./}
+    if ! (timeout=30 && fetch_listing "${file%/}") &>/dev/null; then
+        rm -f "$scratch/listing"
+        say "Cannot list $file, so it was not searched for newer archives of another cluster ID."
+        return
+    fi
+
+    while IFS='' read -r file; do
+        parse_archive_name "$file" || continue
+        if [[ $archive_cluster == "$own" ]]; then
+            [[ $archive_time > $since ]] || since=$archive_time
+        elif [[ $archive_cluster && $archive_time > $since ]]; then
+            last[$archive_cluster]=$file
+        fi
+    done < <(sort "$scratch/listing")
+    for file in "${last[@]}"; do
+        parse_archive_name "$file"
+        warn "The cluster $archive_cluster has backups in the same place, up to $file. It may be production, a copy, or the result of" \
+            "an earlier recovery, and it may have newer data. Check that $named is the one that you want."
+    done
 }
 
 # fetch_beginning NAME BYTES writes $scratch/beginning.
@@ -69,15 +95,12 @@ read_on_host() {
 
 run_aws() { run_here /dev/null "$scratch/aws-output" aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} "$@"; }
 
-# run_age INPUT OUTPUT
-run_age() { run_here "$1" "$2" age --decrypt --identity "$age_identity"; }
-
 # decrypt NAME reads an encrypted backup to its end, so it finds any damage.
 decrypt() {
     read_hex 0
     [[ $hex == 6167652d ]] || return 0 # "age-"
     command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
-    [[ -f $age_identity ]] || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
+    find_key || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
     echo "Decrypting $1."
     run_age "$snapshot" "$scratch/.decrypted" ||
         die "cannot decrypt $1 into ${scratch%/*}: it is damaged, $age_identity is the wrong key, or the disk is full. Nothing was changed."

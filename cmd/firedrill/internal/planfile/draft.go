@@ -118,7 +118,8 @@ func (d Draft) RunbookFiles() map[string][]byte {
 	files := map[string][]byte{}
 	for name, text := range d.StarterFiles {
 		isShared := path.Ext(name) != ".sh"
-		if slices.ContainsFunc(d.Runbooks, func(r Runbook) bool { return isShared || r.File == name }) {
+		hasScripts := len(d.Runbooks) > 0 || d.StarterJob != nil
+		if d.HasScript(name) || name == Installer || (isShared && hasScripts) {
 			files[path.Join(runbookDir, name)] = []byte(text)
 		}
 	}

@@ -12,10 +12,18 @@ const (
 	BackupSettings = runbookDir + "/backup.conf"
 )
 
+// Installer is the script among the starter files that installs the backup job.
+const Installer = "install-backup.sh"
+
 // StarterJob is the backup job that init supplies.
 type StarterJob struct {
-	Settings        string // the content of BackupSettings
-	InstallCommands string
+	Settings       string // the content of BackupSettings
+	InstallCommand string
+}
+
+// CheckBackupFilesAbsent returns an error if a file is in the way of the starter job's settings or its installer.
+func (d *Directory) CheckBackupFilesAbsent() error {
+	return d.CheckAbsent(BackupSettings, runbookDir+"/"+Installer)
 }
 
 // HasScript reports whether the plan has the starter runbook with this file name.

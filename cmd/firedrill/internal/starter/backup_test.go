@@ -2,7 +2,6 @@ package starter
 
 import (
 	"os"
-	"os/exec"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -16,7 +15,7 @@ const (
 )
 
 // withEarlierJob enters a cluster's directory with the job of an earlier release. The cluster's data has moved since.
-func withEarlierJob(t *testing.T) (u *updateTest, runbooks, installCommands string) {
+func withEarlierJob(t *testing.T) (u *updateTest, runbooks string) {
 	u = newUpdateTest(t)
 	runbooks, err := os.Getwd()
 	u.Expect(err).NotTo(HaveOccurred())
@@ -31,43 +30,52 @@ func withEarlierJob(t *testing.T) (u *updateTest, runbooks, installCommands stri
 	u.edit("a/etc/etcd.env", `\z`, "ETCD_DATA_DIR=/srv/moved\n")
 	u.today, err = Load(options)
 	u.Expect(err).NotTo(HaveOccurred())
-	write(t, "backup.conf", set.BackupSettings())
-	return u, runbooks, set.InstallCommands(".", "backup.conf")
+	write(t, runbooks+"/backup.conf", set.BackupSettings())
+	return u, runbooks
 }
 
 func TestUpdateRenewsTheBackupJob(t *testing.T) {
-	u, runbooks, _ := withEarlierJob(t)
+	u, runbooks := withEarlierJob(t)
 	u.edit(jobFacts, `\z`, "keep=3\n")
 	u.Expect(u.update(runbooks).Problems).NotTo(ContainElement(ContainSubstring("etcd-backup")))
 	u.Expect(u.files()[jobScript]).NotTo(ContainSubstring("# earlier"))
 	u.Expect(u.files()[jobFacts]).To(And(ContainSubstring("/srv/moved"), HaveSuffix("keep=3\n")))
-	u.Expect(u.update(runbooks).Warnings).NotTo(ContainElement(ContainSubstring("install_backup")))
+	u.Expect(u.update(runbooks).Warnings).NotTo(ContainElement(ContainSubstring("install-backup.sh")))
 
 	u.Expect(os.RemoveAll("a/opt")).To(Succeed()) // as for a new member
-	u.Expect(u.update(runbooks).Warnings).To(ContainElement(MatchRegexp(`README.md:\n  install_backup a .*$`)))
+	u.Expect(u.update(runbooks).Warnings).To(ContainElement(MatchRegexp(`install it:\n  .*/install-backup.sh \S+ a$`)))
 	u.Expect(u.files()[jobFacts]).To(ContainSubstring("host='a'"))
 }
 
 func TestUpdateKeepsAnEditedBackupScript(t *testing.T) {
-	u, runbooks, _ := withEarlierJob(t)
+	u, runbooks := withEarlierJob(t)
 	edited := u.edit(jobScript, `    record_success\n`, "    record_success\n    notify\n")
 	u.Expect(u.update(runbooks).Problems).To(ContainElement(ContainSubstring("backup.sh.new")))
 	u.Expect(u.files()[jobScript]).To(Equal(edited))
 }
 
 func TestInstallRefusesWhatWouldBreakAJob(t *testing.T) {
-	u, _, commands := withEarlierJob(t)
-	install := func() string {
-		output, _ := exec.Command("bash", "-ec", "ssh() { cat >/dev/null; echo connected; }\n"+commands).CombinedOutput() // the output is checked
-		return string(output)
+	u, runbooks := withEarlierJob(t)
+	u.update(runbooks) // adds the installer
+	write(t, "key", "")
+	write(t, "bin/age", "#!/bin/sh\n")
+	write(t, "bin/ssh", "#!/bin/sh\necho ssh was called >&2\nexit 255\n")
+	install := func(settings string, args ...string) string {
+		write(t, runbooks+"/backup.conf", settings)
+		return bash(t, ".", `PATH=$PWD/bin:$PATH; "$@"`, append([]string{runbooks + "/install-backup.sh", "--age-identity", "key"}, args...)...)
 	}
-	const blank = "set destination and public_keys in backup.conf\n"
-	u.Expect(install()).To(Equal(blank))
-	u.edit("backup.conf", "destination=", "destination=/mnt/ours")
-	u.Expect(install()).To(Equal(blank))
-	u.edit("backup.conf", "public_keys=", "public_keys=age1ours")
-	u.Expect(install()).To(MatchRegexp(`^(connected\n){12}$`))
+	refusal := func(text string) OmegaMatcher {
+		return And(ContainSubstring(text), HaveSuffix("exit status 1"), Not(ContainSubstring("ssh was called")))
+	}
 
+	const settings = "destination=/mnt/ours\npublic_keys=age1ours\n"
+	u.Expect(install(settings, ".")).To(ContainSubstring("c is unreachable: ssh was called"))
+	u.Expect(install("destination=\npublic_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
+	u.Expect(install("destination=/mnt/ours\n# public_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
+	u.Expect(install(settings+"# AGE-SECRET-KEY-1\n", ".")).To(refusal("has a private key"))
+	u.Expect(install(settings, "--age-identity", "absent", ".")).To(refusal("absent is missing"))
+	u.Expect(install(settings, "elsewhere")).To(refusal("name the cluster's directory"))
+	u.Expect(install(settings, ".", "d")).To(refusal("d is not one of a b c"))
 	u.edit(jobFacts, `\z`, "ETCDCTL_USER=root:REDACTED\n")
-	u.Expect(install()).To(And(ContainSubstring("/etc/etcd-backup.env"), Not(ContainSubstring("connected"))))
+	u.Expect(install(settings, ".")).To(refusal("/etc/etcd-backup.env"))
 }

@@ -80,7 +80,7 @@ func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
 		if lines := strings.Count(between(t, r.Script, "\nmain() {", "\n}"), "\n") + 1; lines > screen {
 			t.Errorf("main of %s has %d lines, want at most %d", r.File, lines, screen)
 		}
-		if want := "from the template " + r.File + ", version 3."; !strings.Contains(r.Script, want) {
+		if want := "from the template " + r.File + ", version 4."; !strings.Contains(r.Script, want) {
 			t.Errorf("%s lacks %q", r.File, want)
 		}
 	}
@@ -221,7 +221,8 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 	service := func(line string) string { return cluster(t, files{unitFile: unit(start + "\n" + line)}) }
 	for _, c := range []struct{ dir, disaster, want string }{
 		{"systemd", "disk-full", "no starter runbook for disk-full"},
-		{settings("etcd-version: 3.4.23"), "member-lost", "the nodes run 3.4.23"},
+		{settings("etcd-version: 3.4.18"), "member-lost", "cannot tell an alarm from a lost quorum"},
+		{settings("etcd-version: 3.4.23"), "data-lost", "upgrade to 3.4.27"},
 		{settings("etcd-version: 3.8.0"), "data-lost", "the nodes run 3.8.0"},
 		{settings("etcd-version: 3.5.9"), "quorum-lost", "cannot bump the revision"},
 		{settings("etcd-version: 3.6.5\nsystem: {tools: [/usr/bin/etcdctl]}"), "data-lost", "a has no etcdutl"},

@@ -6,11 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const (
-	installAdvice  = "install the backup job with the commands in runbooks/README.md"
+	installAdvice  = "install the backup job with runbooks/" + layout.StarterJobInstaller
 	addFactsAdvice = "run `firedrill runbook update`, and then " + installAdvice
 )
 

@@ -98,6 +98,14 @@ func (d *directory) add(f userFile) error {
 	return nil
 }
 
+func (d *directory) addByName(name string) error {
+	f, err := d.read(name)
+	if err != nil {
+		return err
+	}
+	return d.add(f)
+}
+
 func (d *directory) addShortScripts() error {
 	scripts, err := readScripts(d.path)
 	for _, f := range scripts {

@@ -16,22 +16,41 @@ import (
 // checkCluster returns an error if the script does not support the cluster as a whole.
 func (s *site) checkCluster() error {
 	c := s.cluster
-	v := s.version()
-	isSupported := c.EtcdVersion == "" || (4 <= v.minor && v.minor <= 7)
+	if err := s.checkVersion(); err != nil {
+		return versionError{err}
+	}
 
 	switch {
-	case !isSupported, v.isPatchBefore(4, 27): // etcd-io/etcd 16193 added --bump-revision
-		return fmt.Errorf("the runbook requires etcd 3.4.27 to 3.7, but the nodes run %s", c.EtcdVersion)
-	case v.isPatchBefore(5, 10) && s.NewCluster:
-		return fmt.Errorf("etcd %s cannot bump the revision during a restore; this requires 3.5.10 or later", c.EtcdVersion)
-	case v.isPatchBefore(5, 2) && s.file == quotaFile: // checkHealth in server/etcdserver/api/etcdhttp excludes only one alarm
-		return fmt.Errorf("the health check of etcd %s cannot tell an exceeded quota from a lost quorum; this requires 3.5.2 or later", c.EtcdVersion)
 	case s.Joins && len(s.members) < 3:
 		return errors.New("a cluster of fewer than three members loses quorum when one member fails")
 	case s.NeedsPassword && len(c.Auth.Passwords) == 0:
 		return errors.New("the runbook must log in to etcd, but cluster.yaml has no passwords")
 	case s.Restores && c.Job != nil && c.Job.Decrypt != "":
 		return errors.New("the backups are encrypted")
+	}
+	return nil
+}
+
+func (s *site) checkVersion() error {
+	v := s.version()
+	running := s.cluster.EtcdVersion
+	lacksBump := v.isPatchBefore(4, 27) || v.isPatchBefore(5, 10) // etcd-io/etcd 16193 added --bump-revision
+	upgrade := "3.5.10 or later"
+	if v.minor == 4 {
+		upgrade = "3.4.27 or a later 3.4, or to " + upgrade
+	}
+
+	switch {
+	case running != "" && (v.minor < 4 || v.minor > 7):
+		return fmt.Errorf("the starter runbooks and their backup job require etcd 3.4 to 3.7, but the nodes run %s", running)
+	case s.Installs:
+		return nil
+	case v.isPatchBefore(4, 19): // etcd-io/etcd 13475
+		return fmt.Errorf("the health check of etcd %s cannot tell an alarm from a lost quorum, as the runbooks require: upgrade to %s", running, upgrade)
+	case lacksBump && s.NewCluster:
+		return fmt.Errorf("etcd %s cannot bump the revision, as %s and %s require: upgrade to %s", running, restoreFile, rebuildFile, upgrade)
+	case v.isPatchBefore(5, 2) && s.file == quotaFile: // checkHealth in server/etcdserver/api/etcdhttp excludes only one alarm
+		return fmt.Errorf("the health check of etcd %s cannot tell an exceeded quota from a lost quorum, as %s requires: upgrade to %s", running, quotaFile, upgrade)
 	}
 	return nil
 }
@@ -47,7 +66,7 @@ func (s *site) checkMember(m member) error {
 		return fmt.Errorf("%s/member is or contains a mount point, so it cannot be moved aside", m.DataDir)
 	case s.Joins && m.LogIsMountPoint():
 		return fmt.Errorf("a new member cannot create its write-ahead log in the mount point %s: set wal-dir to a directory inside it", m.LogDir())
-	case strings.Contains(m.setting("initial-advertise-peer-urls"), ","):
+	case !s.Installs && strings.Contains(m.setting("initial-advertise-peer-urls"), ","):
 		return errors.New("the member has several peer URLs")
 	case m.setting("listen-client-http-urls") != "":
 		return errors.New("listen-client-http-urls moves etcd's health check away from its client URL")
@@ -57,7 +76,7 @@ func (s *site) checkMember(m member) error {
 		return fmt.Errorf("the client URL %s may point to another member", m.ClientURL)
 	}
 
-	if err := checkDirectories(m); err != nil {
+	if err := s.checkDirectories(m); err != nil {
 		return err
 	}
 	switch {
@@ -75,9 +94,9 @@ var (
 	ownFileSystem = lazyregexp.New(`(?im)^\s*(DynamicUser\s*=\s*(1|y|t|on)|(RootDirectory|RootImage)\s*=\s*/).*`)
 )
 
-func checkDirectories(m member) error {
+func (s *site) checkDirectories(m member) error {
 	wal := m.walDir()
-	if wal != "" && (isWithin(m.DataDir, wal) || isWithin(wal, m.DataDir+"/member")) {
+	if !s.Installs && wal != "" && (isWithin(m.DataDir, wal) || isWithin(wal, m.DataDir+"/member")) {
 		return fmt.Errorf("wal-dir %s overlaps the data in %s", wal, m.DataDir)
 	}
 	for _, target := range m.BindTargets {

@@ -1,16 +1,18 @@
 package starter
 
 import (
+	"errors"
 	"io/fs"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 // scriptFiles are the scripts that share the library.
-var scriptFiles = []string{restoreFile, rebuildFile, replaceFile, quotaFile}
+var scriptFiles = []string{restoreFile, rebuildFile, replaceFile, quotaFile, installFile}
 
 // Set is all starter runbooks of a cluster.
 type Set struct {
+	cluster  *layout.Cluster
 	sources  sources
 	sites    map[string]*site // of the scripts that support the cluster
 	refusals map[string]error // of the others
@@ -24,11 +26,15 @@ func NewSet(templates fs.FS, c *layout.Cluster) (*Set, error) {
 		return nil, err
 	}
 
-	set := &Set{sources: all, sites: map[string]*site{}, refusals: map[string]error{}}
+	set := &Set{cluster: c, sources: all, sites: map[string]*site{}, refusals: map[string]error{}}
 	for _, file := range scriptFiles {
 		s, err := newSite(c, file)
 		if err != nil {
 			set.refusals[file] = unsupported(file, c, err)
+			continue
+		}
+		if s.Installs && !c.HasStarterJob() {
+			set.refusals[file] = unsupported(file, c, errors.New("it does not use the starter backup job"))
 			continue
 		}
 		set.sites[file] = s

@@ -15,6 +15,7 @@ type site struct {
 	Restores   bool // the script is restore.sh
 	Rebuilds   bool // the script is rebuild.sh
 	Joins      bool // the script is replace-member.sh
+	Installs   bool // the script is install-backup.sh, and stands for the backup job
 	NewCluster bool // the script starts a new cluster from one database
 	Restarts   bool // the script stops and starts etcd
 
@@ -55,6 +56,7 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	s.Restores = file == restoreFile
 	s.Rebuilds = file == rebuildFile
 	s.Joins = file == replaceFile
+	s.Installs = file == installFile
 	s.NewCluster = s.Restores || s.Rebuilds
 	s.Restarts = s.NewCluster || s.Joins
 

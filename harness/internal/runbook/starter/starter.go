@@ -30,11 +30,12 @@ const (
 	rebuildFile = "rebuild.sh"
 	replaceFile = "replace-member.sh"
 	quotaFile   = "free-quota.sh"
+	installFile = layout.StarterJobInstaller
 )
 
 // templateVersion is recorded in each file. Raise it when a change to the bash is a reason for users to update.
 // Scripts without a version count as version 1.
-const templateVersion = 3
+const templateVersion = 4
 
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
@@ -42,10 +43,19 @@ type unfitError struct{ error }
 func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
 
 func unfit(reason error) error {
+	if errors.As(reason, new(versionError)) {
+		return hint.Add(unfitError{reason}, "when the nodes run such a version, set etcd-version in cluster.yaml, and add the scripts with `firedrill runbook new`")
+	}
 	return hint.Add(unfitError{reason}, "write your own runbook, starting from the samples in fixtures/runbooks/real of firedrill's repository")
 }
 
+// versionError says which version of etcd some scripts need. It is the same for all of them, so that it is shown once.
+type versionError struct{ error }
+
 func unsupported(file string, c *layout.Cluster, reason error) error {
+	if errors.As(reason, new(versionError)) {
+		return reason
+	}
 	return fmt.Errorf("the starter runbook %s does not support %s: %w", file, c.Name, reason)
 }
 

@@ -58,12 +58,19 @@ func (u *update) plan(paths []string) error {
 	if u.shared == nil {
 		return u.refusals[dirs[0].scripts()[0].stamp.name]
 	}
+	installerDir := dirs[0].path
 	for _, d := range dirs {
+		if u.sites[installFile] != nil && len(d.short) > 0 { // earlier releases wrote no installer
+			installerDir = d.path
+			if err := d.addByName(installFile); err != nil {
+				return err
+			}
+		}
 		if err := u.planDirectory(d); err != nil {
 			return err
 		}
 	}
-	return u.planBackupJob()
+	return u.planBackupJob(installerDir)
 }
 
 func (u *update) planDirectory(d *directory) error {

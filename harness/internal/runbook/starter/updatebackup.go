@@ -8,7 +8,7 @@ import (
 )
 
 // planBackupJob updates the starter job in the cluster's directory. Its units stay, because they have the user's schedule.
-func (u *update) planBackupJob() error {
+func (u *update) planBackupJob(scriptDir string) error {
 	s := u.shared
 	if !s.cluster.HasStarterJob() {
 		return nil
@@ -21,7 +21,7 @@ func (u *update) planBackupJob() error {
 		return err
 	}
 
-	var commands []string
+	var hosts []string
 	for _, m := range s.members {
 		facts, err := readUserFile(filepath.Join(s.cluster.Name, m.Hostname, layout.StarterJobFacts))
 		if err != nil {
@@ -30,12 +30,17 @@ func (u *update) planBackupJob() error {
 		block := s.backupFactsOf(m)
 		u.replaceBlock(facts, block, backupFactsHeader+block)
 		if u.changes(script) || u.changes(facts) {
-			commands = append(commands, m.installCommand())
+			hosts = append(hosts, quote(m.Hostname))
 		}
 	}
-	if len(commands) > 0 {
-		u.warn("the backup job has changed; install it with the function in runbooks/README.md:\n  " + strings.Join(commands, "\n  "))
+	if len(hosts) == 0 {
+		return nil
 	}
+	command := u.InstallCommands(scriptDir, s.cluster.Name)
+	if len(hosts) < len(s.members) {
+		command += " " + strings.Join(hosts, " ")
+	}
+	u.warn("the backup job has changed; install it:\n  " + command)
 	return nil
 }
 

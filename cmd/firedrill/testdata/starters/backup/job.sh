@@ -2,9 +2,9 @@
 # The backup job fails with a message, and removes old backups only after a complete new one.
 . ./lib.sh
 
-# backup STATUS [SETTINGS] runs the job on m1, which keeps two backups on a small disk.
+# backup STATUS [SETTINGS] runs the job on m1, which keeps two backups and two days on a small disk.
 backup() {
-    local settings="destination=/mnt/small keep=2 require_mount=no public_keys=$public_key ${2:-}"
+    local settings="destination=/mnt/small keep=2 keep_days=1 require_mount=no public_keys=$public_key ${2:-}"
     status=0
     output=$(at m1 "echo '$settings' >/etc/etcd-backup.conf; bash /opt/etcd-backup/backup.sh" 2>&1) || status=$?
     echo "$output"
@@ -23,9 +23,11 @@ refuses() {
 }
 
 public_key=$(age-keygen -y ~/etcd-backup.key)
+id=$(printf %016x "$(at m1 'etcdctl member list -w json' | grep -Po '"cluster_id":\K\d+')")
 old=/mnt/small/etcd-20200101T000000Z
+others="$old-{$id-m2,$id-other-m1,m1,00000000000000ff-m1}.tar.age /mnt/small/etcd-299{8,9}0101T000000Z-$id-m1.tar.age"
 at m1 "mkdir -p /mnt/small; mount -t tmpfs -o size=1m small /mnt/small
-    touch $old-{m1,m2,other-m1}.tar.age /mnt/small/etcd-299{8,9}0101T000000Z-m1.tar.age"
+    touch $others /mnt/small/etcd-2020010{1,2}T000000Z-$id-m1.tar.age"
 trap 'at m1 "umount /mnt/small"' EXIT
 
 refuses 'is missing: mount the storage' destination=/mnt/small/absent
@@ -40,23 +42,23 @@ refuses 'The earlier backups are kept'
 at m1 'rm /mnt/small/filler'
 
 # shellcheck disable=SC2016 # the wrapper expands it
-printf '%s\n' '#!/bin/bash' 'etcdctl "$@" && echo flipped | dd of="${!#}" bs=1 seek=9000 conv=notrunc' | ssh root@m1 'cat >/srv/flip; chmod +x /srv/flip'
+printf '%s\n' '#!/bin/bash' 'etcdctl "$@" && [[ $* == *snapshot* ]] || exit 0' 'echo flipped | dd of="${!#}" bs=1 seek=9000 conv=notrunc' | ssh root@m1 'cat >/srv/flip; chmod +x /srv/flip'
 refuses 'does not match its checksum' etcdctl=/srv/flip
 
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
-at m1 'echo 1000 >/mnt/small/.etcd-m1.revision'
+at m1 "echo 1000 >/mnt/small/.etcd-$id-m1.history"
 backup 1
 says 'gone back from revision 1000 to 4'
-at m1 "test -e $old-m1.tar.age; rm /mnt/small/.etcd-m1.revision"
+at m1 "test -e $old-$id-m1.tar.age; rm /mnt/small/.etcd-$id-m1.history"
 
-# Names from a wrong clock do not displace the new backup, and those of other hosts stay.
+# Names from a wrong clock do not displace the new backup, and those of other hosts and clusters stay.
 stop m3
 eventually at m1 'etcdctl get age'
 backup 0
 saved=$(grep -o '/mnt/small/.*age' <<<"$output")
-at m1 "ls $saved $old-{m2,other-m1}.tar.age"
-(($(stored | grep -c "age$") == 4)) || fail "want four archives, got: $(stored)"
+at m1 "ls $saved $others; test ! -e $old-$id-m1.tar.age"
+says "Removed 1 of" 'm1 has 2 backups with another cluster ID'
 
 # An API server's encryption configuration is found through the Pod's mounts.
 at m1 'mkdir /srv/manifests /srv/outside; echo keys >/srv/outside/enc.yaml
