@@ -109,8 +109,19 @@ func (a *app) chooseDiffCluster(c *cobra.Command, o *diffOptions) (err error) {
 	o.diff.Dir = clusterPath(planned)
 	o.plan = plan
 	o.diff.RPO = rpoOf(plan)
+	o.diff.BackupSettings = backupSettingsOf(plan)
 	o.diff.PlannedBytes, err = largestPlannedSize(plan)
 	return err
+}
+
+// backupSettingsOf returns the path of the starter job's settings, which are next to a runbook. The file need not exist.
+func backupSettingsOf(plan planfile.Plan) string {
+	for _, runbook := range runbookFilesOf(plan) {
+		if name := filepath.Join(filepath.Dir(runbook), filepath.Base(planfile.BackupSettings)); exists(name) {
+			return name
+		}
+	}
+	return filepath.Join(filepath.Dir(plan.Path), planfile.BackupSettings)
 }
 
 func isSameDirectory(a, b string) bool {
@@ -202,7 +213,7 @@ func diffResult(dir string, diff drill.ClusterDiff) clusterdiff.Result {
 	return clusterdiff.Result{
 		Time: time.Now().UTC(), Cluster: filepath.Clean(dir), Verdict: diffVerdict(diff),
 		Differences: stored(diff.Differences), Unread: stored(diff.Unread), Updated: stored(diff.Updated),
-		Edits: stored(diff.Edits), Notes: stored(diff.Notes), NoJobRuns: diff.NoJobRuns,
+		Edits: stored(diff.Edits), Notes: stored(diff.Notes), NoJobRuns: diff.NoJobRuns, StarterJobWorks: diff.StarterJobWorks,
 	}
 }
 

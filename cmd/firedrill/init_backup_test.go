@@ -51,7 +51,9 @@ func TestAnOldEtcdGetsTheBackupJob(t *testing.T) {
 			written, _ := filepath.Glob("runbooks/*.sh") // the pattern is valid
 			p.same("the scripts", strings.ReplaceAll(strings.Join(written, " "), "runbooks/", ""), scripts)
 			expectTexts(t, fileText(t, "runbooks/facts.bash"), "hosts=(m1 m2 m3)")
-			p.call("status", exitInconclusive)
+			if version != "3.4.10" { // its plan needs a runbook of the user's
+				p.call("status", exitInconclusive)
+			}
 		})
 	}
 }
@@ -127,4 +129,12 @@ func TestReadyNeedsTheStarterJobOnTheNodes(t *testing.T) {
 	diff := clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksumOfCluster(t, "./cluster")}
 	s.must(clusterdiff.Save(defaultRunsDir, diff))
 	s.call("status", exitHeld)
+
+	diff.Verdict, diff.StarterJobWorks = clusterdiff.Changed, true
+	diff.Differences = []clusterdiff.Finding{{Text: "the database has outgrown the tested size"}}
+	s.must(clusterdiff.Save(defaultRunsDir, diff))
+	s.call("status", exitViolated, "has outgrown")
+	if output := s.stdout.String(); strings.Contains(output, "the backup job was not seen") {
+		t.Errorf("got this status, want only the size:\n%s", output)
+	}
 }

@@ -42,6 +42,8 @@ type Result struct {
 	WasUpdate bool   `json:"was_update,omitempty"`  // the command had --update
 	NoJobRuns bool   `json:"no_job_runs,omitempty"` // the nodes have backup jobs, but none is scheduled
 	Checksum  string `json:"checksum,omitempty"`    // of the directory when the command ended
+
+	StarterJobWorks bool `json:"starter_job_works,omitempty"` // every member was read, and no finding is about the starter job
 }
 
 // Finding is a difference, or the reason why something could not be compared.

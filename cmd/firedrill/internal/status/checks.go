@@ -21,8 +21,9 @@ func (s *Status) lastDiff() (last clusterdiff.Result) {
 	return last
 }
 
-func (s *Status) clusterDiffRow() Row {
-	last := s.lastDiff()
+func (s *Status) clusterDiffRow() Row { return s.rowOfDiff(s.lastDiff()) }
+
+func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
 	row := Row{Name: "cluster diff", Time: last.Time}
 	switch last.Verdict {
 	case "":

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -199,7 +200,7 @@ func (s *Status) recoveryPointRow() Row {
 		row.State = Failed
 		row.Detail = "the plan states " + exactly(p.Interval) + " between backups" + p.describeRPO(p.Interval)
 	case row.State != Failed && s.mayLackStarterJob():
-		return Row{Name: row.Name, State: NeverRun, Detail: "the backup job was not seen on the nodes; install it, and run cluster diff"}
+		return Row{Name: row.Name, State: NeverRun, Detail: "the backup job was not seen on the nodes, or does not work there; run cluster diff"}
 	case row.State != NeverRun:
 	case s.lastDiff().NoJobRuns:
 		row.State = Inconclusive
@@ -214,10 +215,13 @@ func (s *Status) recoveryPointRow() Row {
 	return row
 }
 
-// mayLackStarterJob reports whether the job that init has written may exist only in the cluster's directory. A cluster diff passes
-// only if each node has the job's timer running.
+// mayLackStarterJob reports whether the job that init has written may exist only in the cluster's directory, or may not work.
 func (s *Status) mayLackStarterJob() bool {
-	return s.plan.HasStarterJob && s.clusterDiffRow().State != Passed
+	last := s.lastDiff()
+	if last.StarterJobWorks {
+		last.Verdict = clusterdiff.Unchanged // its other findings do not matter here
+	}
+	return s.plan.HasStarterJob && s.rowOfDiff(last).State != Passed
 }
 
 // scheduleRow shows the schedule of the backup job. Each drill reads it from the cluster's files.

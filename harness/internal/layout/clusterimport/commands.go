@@ -32,7 +32,7 @@ var (
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
 	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
 		purpose: "etcd's unit, and the units that stop with it"}
-	showUnitState = command{line: "systemctl show -p ActiveState,UnitFileState -- <UNIT>", purpose: "whether etcd starts at boot, and a backup job's timer runs"}
+	showUnitState = command{line: "systemctl show -p ActiveState,UnitFileState,Triggers -- <UNIT>", purpose: "whether etcd starts at boot, and a backup job's timer runs"}
 	listReadable  = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
 	showVersion   = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
@@ -53,7 +53,9 @@ var (
 	countSaves  = command{"grep -c -I -D skip -E " + words.Quote(snapshotSave) + " -- <PATH>", "whether a script called by that cron file takes a backup", true}
 	readFile    = command{"cat -- <PATH>", "a file's content, if it is text without a key", true}
 
-	showModified = command{"stat -c %Y -- <PATH>", "when the backup job of `firedrill init` last succeeded", true}
+	showModified   = command{"stat -c %Y -- <PATH>", "when the backup job of `firedrill init` last succeeded", true}
+	countOverrides = command{"grep -c -E " + words.Quote(`^[^#]*\b(`+strings.Join(comparedSettings, "|")+")=") + " -- <PATH>",
+		"whether the secrets of that job override its destination or its keys", true}
 
 	listAfterDocker = command{line: "systemctl show -p Before docker.service", purpose: "the units that may create etcd's container"}
 	showLabels      = command{"docker inspect -f '{{.Name}} {{json .Config.Labels}}' -- <ID>", "the name and the Compose files of etcd's container", true}
@@ -73,7 +75,7 @@ var (
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
 		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState, askPeers,
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
-		askPeersTLS, showLabels, showRestart, showContainer, showModified,
+		askPeersTLS, showLabels, showRestart, showContainer, showModified, countOverrides,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

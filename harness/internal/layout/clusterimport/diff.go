@@ -24,6 +24,8 @@ type DiffOptions struct {
 	PlannedBytes int64         // the largest database that the plan measures; 0: the one in cluster.yaml
 	RPO          time.Duration // the greatest age of the starter job's last backup; 0: no limit
 
+	BackupSettings string // the file with the settings that the starter job must have on the nodes; "": they are not compared
+
 	DryRun, Verbose bool // DryRun only lists the commands; Verbose passes each one to Progress
 	Progress        func(line string)
 }
@@ -44,7 +46,8 @@ type Report struct {
 	Edits       []Finding // the user's own changes to the directory
 	Notes       []Finding
 
-	NoJobRuns bool // the nodes have backup jobs, but none is scheduled
+	NoJobRuns       bool // the nodes have backup jobs, but none is scheduled
+	StarterJobWorks bool // every member was read, and no finding is about the starter job
 
 	Commands string // the text of a dry run
 }

@@ -23,6 +23,20 @@ func (h hostComparison) compareJobs() {
 			h.next.Jobs[name] = cmp.Or(h.base.Jobs[name], jobScheduled)
 		}
 	}
+	if timer := h.testedTimer(); h.node.jobStates[timer] == jobScheduled {
+		h.all.checkService(h.node, h.node.timerServices[timer])
+	}
+}
+
+// checkService reports a job whose last run has failed. Its timer stays active, because it is another unit (systemd.timer(5)).
+func (c *comparison) checkService(n *node, service string) {
+	if n.serviceStates[service] == "failed" {
+		c.differ(Finding{Host: n.hostname, Text: "the last run of " + service + " failed"}, repairAdvice(service))
+	}
+}
+
+func repairAdvice(service string) string {
+	return "on the node, find the cause with `journalctl -u " + service + "`, fix it, and run `systemctl start " + service + "`"
 }
 
 // testedTimer returns the timer that drills run as the host's backup job, or "".

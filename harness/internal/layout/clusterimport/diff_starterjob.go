@@ -3,7 +3,6 @@ package clusterimport
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -46,6 +45,14 @@ func (c *comparison) checkStarterJob() {
 	if timer == "" {
 		return
 	}
+	findings := func() int { return len(c.report.Differences) + len(c.report.Unread) }
+	before := findings()
+	runs := func(n *node) bool { return n.jobStates[timer] == jobScheduled }
+	var planned jobSettings
+	if slices.ContainsFunc(c.members, runs) {
+		planned = c.plannedSettings()
+	}
+
 	for _, n := range c.members {
 		switch {
 		case !n.hasCopiedFacts() && n.survey.Has(starterFacts):
@@ -55,11 +62,16 @@ func (c *comparison) checkStarterJob() {
 			})
 		case !n.hasCopiedFacts():
 			c.differ(Finding{Host: n.hostname, Text: "the backup job needs " + n.hostname + starterFacts + ", which the directory lacks"}, addFactsAdvice)
-		case n.jobStates[timer] == jobScheduled: // compareJob reports the other states
+		case runs(n): // compareJob reports the other states
 			c.checkInstalledFiles(n)
-			c.checkLastRun(n, strings.TrimSuffix(timer, ".timer")+".service")
+			c.checkInstalledSettings(n, planned)
+			c.checkLastRun(n, n.timerServices[timer])
 		}
 	}
+
+	isBroken := func(n *node) bool { return !runs(n) || n.serviceStates[n.timerServices[timer]] == "failed" }
+	hasReadAll := len(c.failures) == 0 && len(c.members) > 0
+	c.report.StarterJobWorks = hasReadAll && findings() == before && !slices.ContainsFunc(c.members, isBroken)
 }
 
 // checkInstalledFiles also reports the user's own edits, because drills would pass with a job that the node does not run.
@@ -79,12 +91,11 @@ func (c *comparison) checkInstalledFiles(n *node) {
 
 // checkLastRun requires the job's own record of a success, because systemd forgets a failure at a reboot.
 func (c *comparison) checkLastRun(n *node, service string) {
-	advice := "on the node, find the cause with `journalctl -u " + service + "`, fix it, and run `systemctl start " + service + "`"
+	advice := repairAdvice(service)
 	age := time.Since(n.lastBackup)
 	limit := c.options.RPO
 	switch state := n.serviceStates[service]; {
-	case state == "failed":
-		c.differ(Finding{Host: n.hostname, Text: "the last run of " + service + " failed"}, advice)
+	case state == "failed": // checkService reports it
 	case state != "inactive":
 		c.unread(Finding{
 			Host: n.hostname, Text: "could not determine the last result of " + service,

@@ -83,8 +83,54 @@ func TestDiffReportsAFailureOfTheStarterJob(t *testing.T) {
 	report := wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "differs a: the last run of etcd-backup.service failed")
 	wantIn(t, report, "journalctl -u etcd-backup.service")
 
-	edit(t, "out/cluster.yaml", "starter: true", "")
+	edit(t, "out/cluster.yaml", "starter: true", "") // the team's own job
+	wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "differs a: the last run of etcd-backup.service failed")
+
+	edit(t, "a/says/show", "", "Triggers=save.service\n")
 	wantDiff(t, DiffOptions{})
+	edit(t, "a/says/list-units", "", "save.service loaded failed failed\n")
+	wantDiff(t, DiffOptions{}, "differs a: the last run of save.service failed")
+}
+
+func TestDiffComparesTheKeyAndTheDestination(t *testing.T) {
+	importWithStarterJob(t, "-- a/etc/etcd-backup.conf --\ndestination=s3://CANARY/$HOSTNAME\npublic_keys='age1a age1b'\n")
+	options := DiffOptions{BackupSettings: "backup.conf", Update: true, Prefer: sideOfNodes}
+	wantIn(t, wantDiff(t, options), "were not compared, because backup.conf does not exist")
+
+	const differs = "differs a: /etc/etcd-backup.conf differs from backup.conf in "
+	const same = "# ours\r\nbucket=CANARY\r\ndestination=\"s3://$bucket/${HOSTNAME}/\" public_keys=age1b\r\npublic_keys+=' age1a' # both\r\nkeep=3\r\n"
+	for settings, want := range map[string][]string{
+		same:                                nil,
+		same + "public_keys=age1a":          {differs + "public_keys"},
+		same + "destination=$(echo CANARY)": {differs + "destination"},
+		same + "s3_endpoint=http://minio":   {differs + "s3_endpoint"},
+		"destination=\npublic_keys=\n":      {"unread : the destination and the key of the backups were not compared, because backup.conf does not set"},
+		"destination='CANARY":               {"unread : the destination and the key of the backups were not compared, because backup.conf cannot be read"},
+	} {
+		must(t, os.WriteFile("backup.conf", []byte(settings), 0o600))
+		wantNotIn(t, wantDiff(t, options, want...), "CANARY")
+	}
+
+	must(t, os.WriteFile("backup.conf", []byte(same), 0o600))
+	edit(t, "a/etc/etcd-backup.env", "", "destination=/srv\n")
+	wantDiff(t, options, "unread a: /etc/etcd-backup.conf was not compared, because /etc/etcd-backup.env overrides")
+	wantNotIn(t, content("sent"), "AWS_PROFILE")
+}
+
+func TestOnlyItsOwnFindingsCountAgainstTheStarterJob(t *testing.T) {
+	importWithStarterJob(t, "")
+	want := func(works bool) {
+		t.Helper()
+		report, err := Diff(t.Context(), DiffOptions{Dir: "out"})
+		must(t, err)
+		if report.StarterJobWorks != works || len(report.Differences) == 0 {
+			t.Errorf("got %+v, want a difference, and StarterJobWorks: %t", report, works)
+		}
+	}
+	edit(t, onNodeA, "", "ETCD_SNAPSHOT_COUNT=7\n")
+	want(true)
+	edit(t, "a/says/list-units", "inactive dead", "failed failed")
+	want(false)
 }
 
 func TestANewMemberNeedsTheStarterJob(t *testing.T) {

@@ -1,7 +1,9 @@
 package clusterimport
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 )
 
 // jobState says whether a node would start a backup job. It completes the sentence "the job is".
@@ -21,6 +23,7 @@ func (j backupJob) name() string { return j.Cron + j.Timer }
 // readJobStates finds the state of each backup job, and of each timer in an existing directory.
 func (n *node) readJobStates() {
 	n.jobStates = map[string]jobState{}
+	n.timerServices = map[string]string{}
 	timers := n.copiedTimers()
 	for _, job := range n.jobs {
 		switch {
@@ -35,7 +38,9 @@ func (n *node) readJobStates() {
 
 	slices.Sort(timers)
 	for _, timer := range slices.Compact(timers) {
-		state := n.timerState(timer)
+		properties := parseProperties(n.shell.ask(showUnitState, timer))
+		n.timerServices[timer] = cmp.Or(properties["Triggers"], strings.TrimSuffix(timer, ".timer")+".service")
+		state := timerState(properties)
 		n.jobStates[timer] = state
 		if state == jobDisabled || state == jobStopped {
 			n.note("the backup job %s is %s", timer, state)
@@ -57,8 +62,7 @@ func (n *node) hasUnknownJob() bool {
 }
 
 // timerState counts a running timer as disabled if it would not return after a reboot: see is-enabled in systemctl(1).
-func (n *node) timerState(timer string) jobState {
-	properties := parseProperties(n.shell.ask(showUnitState, timer))
+func timerState(properties map[string]string) jobState {
 	switch {
 	case properties["ActiveState"] == "":
 		return jobUnknown

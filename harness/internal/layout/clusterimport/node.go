@@ -26,6 +26,9 @@ type node struct {
 
 	serviceStates map[string]string // the result of units
 	lastBackup    time.Time         // when the last run of the starter job ended; zero unless it has succeeded
+	jobSettings   jobSettings       // those of the starter job
+	settingsError error             // why they are not known
+	timerServices map[string]string // the unit that each timer starts
 
 	jobStates map[string]jobState  // by timer or cron file
 	copied    layout.DirectoryHost // the node in the directory that it is compared with; zero for an import
@@ -88,6 +91,7 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	n.addCopiedFiles()
 	n.readJobStates()
 	n.readLastBackup()
+	n.readStarterSettings()
 	n.noteOthers(units)
 	n.noteRedacted()
 	return n, s.err
