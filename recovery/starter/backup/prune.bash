@@ -49,7 +49,7 @@ read_history() {
     local text highest name
     history_file=.etcd-$cluster_id-$host.history history=()
     listing=$(list_destination) || die "cannot list $destination, so no old backup is removed"
-    is_among "$history_file" "${listing//$'\n'/ }" || return 0
+    grep -qxF -- "$history_file" <<<"$listing" || return 0
 
     text=$(print_stored "$history_file") || die "cannot read $destination/$history_file, so no old backup is removed"
     highest=${text%%$'\n'*}

@@ -1,10 +1,16 @@
 # What --check says about the job of backup.sh. No recovery depends on it.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-# check_backup_job requires one host whose job works. It does not touch the storage, which may hang in an outage.
 check_backup_job() {
-    local host fault working='' faults=()
-    [[ $backups_use_age ]] && ((${#usable[@]})) || return 0
+    [[ $backups_use_age ]] || return 0
+    ((${#usable[@]} == 0)) || check_last_backups
+    check_private_key
+    echo
+}
+
+# check_last_backups requires one host whose job works. It does not touch the storage, which may hang in an outage.
+check_last_backups() {
+    local host fault working='' faults=() timeout=30
     try_step "${usable[*]}" report_backup_job || true
     for host in "${usable[@]}"; do
         echo "$host: last backup: ${seen[$host,last_backup]:-none is known}"
@@ -17,8 +23,6 @@ check_backup_job() {
     else
         problems+=("${faults[@]}" "no host has a working backup job. That does not prevent a restore from an earlier backup.")
     fi
-    check_private_key
-    echo
 }
 
 # describe_job_fault HOST prints nothing if its job works.
@@ -60,7 +64,7 @@ check_private_key() {
     done
     ((${#opened[@]} == 0)) || echo "The private key $age_identity fits the public keys of ${opened[*]}."
     ((${#closed[@]} == 0)) || problems+=("$age_identity does not open the backups of ${closed[*]}: find the right key, or run install-backup.sh with yours")
-    ((${#opened[@]} + ${#closed[@]})) || echo "The private key was not tried, because no host has a public key."
+    ((${#opened[@]} + ${#closed[@]})) || echo "The private key was not tried, because no host has reported its public keys."
 }
 
 opens_backups_of() {

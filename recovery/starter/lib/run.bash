@@ -6,7 +6,7 @@ options=()       # those that it accepts besides --check
 restarts_etcd='' # it stops and starts etcd
 restores_data='' # it starts a new cluster from one database
 
-arguments=() without=() staging_dir='' undoes='' compares='' checks_only=''
+arguments=() without=() staging_dir='' undoes='' compares='' checks_only='' omits_backup_job=''
 unfinished='' # the state in which an error would leave the cluster
 declare -A was_said=() was_confirmed=()
 
@@ -51,6 +51,7 @@ read_options() {
             --check) checks_only=yes ;;
             --undo) undoes=yes ;;
             --compare) compares=yes ;;
+            --no-backup-job) omits_backup_job=yes ;;
             --without)
                 [[ ${2:-} == [!-]* ]] || usage_error "--without requires hosts, separated by commas"
                 IFS=', ' read -ra without <<<"${without[*]} $2"

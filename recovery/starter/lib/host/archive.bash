@@ -36,7 +36,7 @@ may_run_member() {
     if is_database_open; then ! has_default_database; else [[ $(try_ports "$peer_url") != answering ]]; fi
 }
 
-# install_host_files DIRECTORY follows block_start. It stops the supervisor, which must not read half of the files.
+# install_host_files DIRECTORY SCHEDULED_HOSTS follows block_start. It stops the supervisor, which must not read half of the files.
 install_host_files() {
     local path starter=$unit
     unpacked=$1/root
@@ -51,8 +51,13 @@ install_host_files() {
 
     systemctl daemon-reload
     [[ -z $starter ]] || systemctl is-enabled --quiet "$starter" || systemctl enable --quiet "$starter"
-    systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
-    echo "When etcd serves, check that backups work: systemctl start etcd-backup"
+    if is_among "$host" "$2"; then
+        systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
+        echo "When etcd serves, check that backups work: systemctl start etcd-backup"
+    else
+        systemctl disable --quiet --now etcd-backup.timer 2>/dev/null || true # the archive may lack it
+        echo "The backup job is NOT scheduled. If this host needs backups, run install-backup.sh when etcd serves."
+    fi
     install_tools
     enter_phase stopping
 }

@@ -41,11 +41,11 @@ done
 
 on_node=m1:/srv/${archives[0]##*/}
 changes_nothing run 1 restore.sh "$on_node"
-says 'has no etcd-TIME-m2.tar.age'
+says 'has no etcd-\*-m2.tar.age'
 tar -cC /tmp/store . | ssh root@m1 'tar -xC /srv && touch /srv/etcd-{2020,2999}0101T000000Z-m2.tar.age'
 
 run 1 "$(edited restore.sh 's/^ +\[\[ -z .starter \]\] .*/exit 1/')" "$on_node"
-says 'm2: /etc/default/etcd is replaced' 'run this command again'
+says 'will be scheduled on m1 m2 m3' 'm2: /etc/default/etcd is replaced' 'run this command again'
 at "$all" 'test -f /var/lib/etcd/proxy' || fail "etcd could start without data"
 run 0 restore.sh "$on_node"
 is_recovered new
