@@ -93,28 +93,40 @@ func TestDiffReportsAFailureOfTheStarterJob(t *testing.T) {
 }
 
 func TestDiffComparesTheKeyAndTheDestination(t *testing.T) {
-	importWithStarterJob(t, "-- a/etc/etcd-backup.conf --\ndestination=s3://CANARY/$HOSTNAME\npublic_keys='age1a age1b'\n")
+	importWithStarterJob(t, "-- a/etc/etcd-backup.conf --\ndestination=/CANARY public_keys=age1CANARY\n")
 	options := DiffOptions{BackupSettings: "backup.conf", Update: true, Prefer: sideOfNodes}
-	wantIn(t, wantDiff(t, options), "were not compared, because backup.conf does not exist")
+	edit(t, "backup.conf", "", "destination=/srv public_keys=age1new\n")
+	wantNotIn(t, wantDiff(t, options, "differs a: /etc/etcd-backup.conf differs from backup.conf in destination and public_keys"), "CANARY")
 
-	const differs = "differs a: /etc/etcd-backup.conf differs from backup.conf in "
-	const same = "# ours\r\nbucket=CANARY\r\ndestination=\"s3://$bucket/${HOSTNAME}/\" public_keys=age1b\r\npublic_keys+=' age1a' # both\r\nkeep=3\r\n"
-	for settings, want := range map[string][]string{
-		same:                                nil,
-		same + "public_keys=age1a":          {differs + "public_keys"},
-		same + "destination=$(echo CANARY)": {differs + "destination"},
-		same + "s3_endpoint=http://minio":   {differs + "s3_endpoint"},
-		"destination=\npublic_keys=\n":      {"unread : the destination and the key of the backups were not compared, because backup.conf does not set"},
-		"destination='CANARY":               {"unread : the destination and the key of the backups were not compared, because backup.conf cannot be read"},
-	} {
-		must(t, os.WriteFile("backup.conf", []byte(settings), 0o600))
-		wantNotIn(t, wantDiff(t, options, want...), "CANARY")
-	}
-
-	must(t, os.WriteFile("backup.conf", []byte(same), 0o600))
 	edit(t, "a/etc/etcd-backup.env", "", "destination=/srv\n")
 	wantDiff(t, options, "unread a: /etc/etcd-backup.conf was not compared, because /etc/etcd-backup.env overrides")
 	wantNotIn(t, content("sent"), "AWS_PROFILE")
+}
+
+func TestTheJobsSettingsAreComparedByTheirValues(t *testing.T) {
+	t.Chdir(t.TempDir())
+	installed, err := parseJobSettings("destination=s3://ours/$HOSTNAME\npublic_keys='age1a age1b'\n")
+	must(t, err)
+	const same = "# ours\r\nbucket=ours\r\ndestination=\"s3://$bucket/${HOSTNAME}/\" public_keys=age1b\r\npublic_keys+=' age1a' # both\r\nkeep=3\r\n"
+	for settings, want := range map[string]string{
+		same:                              "",
+		same + "public_keys=age1a":        "differs from backup.conf in public_keys",
+		same + "destination=$(cat place)": "differs from backup.conf in destination",
+		same + "s3_endpoint=http://minio": "differs from backup.conf in s3_endpoint",
+		"destination=\npublic_keys=\n":    "backup.conf does not set them",
+		"destination='/srv":               "backup.conf cannot be read: it is not valid bash",
+	} {
+		must(t, os.WriteFile("backup.conf", []byte(settings), 0o600))
+		c := comparison{options: DiffOptions{BackupSettings: "backup.conf"}}
+		c.checkInstalledSettings(&node{jobSettings: installed}, c.plannedSettings())
+		var got string
+		for _, f := range append(c.report.Differences, c.report.Unread...) {
+			got += f.Text
+		}
+		if !strings.HasSuffix(got, want) || (want == "" && got != "") {
+			t.Errorf("%q: got the findings %q, want %q", settings, got, want)
+		}
+	}
 }
 
 func TestOnlyItsOwnFindingsCountAgainstTheStarterJob(t *testing.T) {
