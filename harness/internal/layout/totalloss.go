@@ -14,13 +14,14 @@ func (c *Cluster) OnlyBackupsSurvive() bool {
 }
 
 // LostFiles returns the paths of the user's files that a member's empty replacement lacks. If only the backups survive, these
-// include copies of certificates, Kubernetes' configuration, and DecryptionFiles.
+// include copies of certificates, Kubernetes' configuration, DummyFiles and DecryptionFiles.
 func (c *Cluster) LostFiles(m Member) []string {
 	lost := m.ConfigurationFiles()
 	if !c.OnlyBackupsSurvive() {
 		return lost
 	}
 
+	lost = append(lost, DummyFiles(m)...)
 	for _, f := range m.Files {
 		isOfKubernetes := strings.HasPrefix(f.Path, path.Dir(CertificatesDir)+"/") || encryptionConfig.Match(f.Content)
 		if (isOfKubernetes && !f.isProgram()) || slices.Contains(m.CertificateFiles(), f.Path) {

@@ -98,7 +98,10 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 			}
 		}
 	}
-	var files []layout.File
+	files, err := dummies(m)
+	if err != nil {
+		return realhost.Setup{}, err
+	}
 	for _, f := range m.Files {
 		whole, err := f.Whole()
 		if err != nil {

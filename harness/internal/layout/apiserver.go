@@ -1,0 +1,67 @@
+package layout
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+var (
+	runsAPIServer   = lazyregexp.New(`(?m)^[^#\n]*\bkube-apiserver\b`)
+	startsAPIServer = lazyregexp.New(`(?m)^\s*ExecStart=.*\bkube-apiserver\b`)
+	encryptionFlag  = lazyregexp.New(`(?m)^[^#\n]*--encryption-provider-config=["']?(/[\w./@+-]+)`)
+)
+
+// apiServerFiles returns the static Pods and the units that start an API server on a host.
+func apiServerFiles(m Member) []File {
+	return slices.DeleteFunc(slices.Clone(m.Files), func(f File) bool {
+		if path.Ext(f.Path) == ".service" {
+			return !startsAPIServer.Match(f.Content)
+		}
+		return path.Dir(f.Path) != path.Dir(harness.ManifestPath) || !runsAPIServer.Match(f.Content)
+	})
+}
+
+// EncryptionConfig returns the host's path of the file with which its API server encrypts Secrets, or "".
+func EncryptionConfig(m Member) string {
+	for _, f := range apiServerFiles(m) {
+		if match := encryptionFlag.FindStringSubmatch(f.text()); match != nil {
+			return mountedFrom(f, match[1])
+		}
+	}
+	return ""
+}
+
+// mountedFrom returns the host's path for a path in a static Pod. A path outside the Pod's volumes, or of a unit, stays as it is.
+func mountedFrom(manifest File, inside string) string {
+	var pod struct {
+		Spec struct {
+			Containers []struct {
+				VolumeMounts []struct{ Name, MountPath string }
+			}
+			Volumes []struct {
+				Name     string
+				HostPath struct{ Path string }
+			}
+		}
+	}
+	_ = yaml.Unmarshal(manifest.Content, &pod) // a unit is not YAML
+
+	onHost, longest := inside, ""
+	for _, c := range pod.Spec.Containers {
+		for _, mount := range c.VolumeMounts {
+			dir := strings.TrimSuffix(mount.MountPath, "/")
+			for _, v := range pod.Spec.Volumes {
+				if v.Name == mount.Name && v.HostPath.Path != "" && len(dir) > len(longest) && strings.HasPrefix(inside+"/", dir+"/") {
+					onHost, longest = path.Join(v.HostPath.Path, inside[len(dir):]), dir
+				}
+			}
+		}
+	}
+	return onHost
+}
