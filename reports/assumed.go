@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -16,7 +17,7 @@ func assumedOf(ev *harness.Evidence, loss *harness.Loss) []string {
 	restored := restoredBackup(ev, loss)
 	derived := []string{
 		assumedEtcdVersion(ev), assumedReplacements(ev), assumedHostKeys(ev), assumedBackup(ev, restored), assumedRunInDisaster(ev),
-		assumedDatabase(ev), assumedQuota(ev),
+		assumedChoice(ev, restored), assumedDatabase(ev), assumedQuota(ev),
 	}
 	assumed := slices.DeleteFunc(derived, func(text string) bool { return text == "" })
 	if len(assumed) == 0 {
@@ -117,6 +118,27 @@ func assumedBackup(ev *harness.Evidence, restored *harness.Backup) string {
 		text += ", and put on the new disk of " + words.And(hosts)
 	}
 	return text
+}
+
+// assumedChoice covers a runbook that reads only a part of a long listing. The job's old backups appear only after the recovery.
+func assumedChoice(ev *harness.Evidence, restored *harness.Backup) string {
+	if ev.BackupJob == nil || len(ev.RunbookFile.Sources) == 0 || restored == nil {
+		return ""
+	}
+	byLocation := map[string]int{}
+	most := 0
+	for _, f := range ev.BackupJob.Remaining() {
+		for _, location := range ev.BackupJob.Locations {
+			if strings.HasPrefix(f.Path, strings.TrimSuffix(location, "/")+"/") {
+				byLocation[f.Host+":"+location]++
+				most = max(most, byLocation[f.Host+":"+location])
+			}
+		}
+	}
+	if most == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the same choice among all backups that the job keeps (the runbook met %d)", most)
 }
 
 func assumedRunInDisaster(ev *harness.Evidence) string {
