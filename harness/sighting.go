@@ -86,7 +86,7 @@ type JobTrace struct {
 	// Line is the command at fault, if that is known. It is derived from Commands when the evidence is evaluated.
 	Line   TracedCommand `json:"line,omitzero"`
 	Output string        `json:"output,omitempty"` // the end of the job's errors and of its output
-	// Created are the paths of its service's sandbox that the drill has created as directories.
+	// Created are the paths of its service's sandbox that the drill has created as directories. Only older versions recorded them.
 	Created []string `json:"created,omitempty"`
 
 	// Older versions recorded these conclusions in the place of Line, Output and Created.

@@ -18,11 +18,12 @@ import (
 
 // jobDrill is a drill with a backup job or a bucket of the user's.
 type jobDrill struct {
-	name     string
-	files    string // an archive in testdata/backupjobs, which is written over the cluster; "": none
-	sample   bool   // the cluster is the sample backup-job, and not the one with a single member
-	disaster string // "": data-lost
-	flags    string
+	name      string
+	files     string // an archive in testdata/backupjobs, which is written over the cluster; "": none
+	sample    bool   // the cluster is the sample backup-job, and not the one with a single member
+	onKubeadm bool   // the archive is the whole cluster, with the node m1
+	disaster  string // "": data-lost
+	flags     string
 
 	verdict      harness.Verdict
 	cause, place string
@@ -38,7 +39,7 @@ var jobDrills = []jobDrill{
 	{name: "has its newest object damaged", sample: true, flags: "--complication backup-damaged", verdict: harness.Held, says: ".tar.gz, is cut off"},
 	{name: "runs on every host", files: "every-host", sample: true, verdict: harness.Held},
 	{name: "loses some files with their hosts", files: "every-host", sample: true, disaster: "quorum-lost", verdict: harness.Held, says: "were stored only in /srv/backups"},
-	{name: "names its file by the day", files: "daily-name", verdict: harness.Held},
+	{name: "names its file by the day", files: "daily-name", verdict: harness.Held, says: "the job keeps (the runbook met 2)"},
 	{name: "sends encrypted files by ssh", files: "vault", disaster: "quorum-lost", verdict: harness.Held},
 	{name: "has its newest file removed", files: "local", flags: "--complication backup-missing", verdict: harness.Held, says: "writes are lost"},
 	{name: "is ours, and each client of S3 reaches its bucket", files: "clients", verdict: harness.Held},
@@ -87,6 +88,11 @@ var jobDrills = []jobDrill{
 	{name: "stops working after the recovery", files: "member-id", verdict: harness.Violated, cause: "backup-job-broken", place: "backup:2", says: "no new file"},
 	{name: "is left stopped", files: "timer-stopped", verdict: harness.Violated, cause: "backup-job-broken", place: "recover.sh:4", says: "backup.timer is inactive"},
 
+	{name: "packs admin.conf before it prunes", files: "packs-admin-conf", onKubeadm: true, flags: "--rate 40", verdict: harness.Violated,
+		cause: "backup-job-broken", place: "save:6", says: "many old ones"},
+
+	{name: "stops before it prunes", files: "stops-early", flags: "--rate 40", verdict: harness.Inconclusive, says: "lack gsutil; at backup.sh:3"},
+	{name: "copies its snapshot through proc", files: "proc-root", onKubeadm: true, flags: "--rate 40", verdict: harness.Inconclusive, says: "--kubernetes"},
 	{name: "needs a program that the hosts lack", files: "lacks-program", verdict: harness.Inconclusive, says: "lack gsutil"},
 	{name: "uploads to a server outside", files: "uploads-outside", verdict: harness.Inconclusive, says: "lack access to archive.invalid"},
 	{name: "needs an earlier backup", files: "needs-earlier", verdict: harness.Inconclusive, says: "at backup.sh:3"},
@@ -132,6 +138,9 @@ func (c jobDrill) arguments() []string {
 		from, flags = "backup-job", c.flags
 	}
 	cluster := copyWith(filepath.Join(fixtures, "clusters", from), "")
+	if c.onKubeadm {
+		cluster, flags = GinkgoT().TempDir(), c.flags+" --on m1 --arg {backup}"
+	}
 	if c.files != "" {
 		archive, err := txtar.ParseFile(filepath.Join(fixtures, "../scenarios/testdata/backupjobs", c.files+".txtar"))
 		Expect(err).NotTo(HaveOccurred())

@@ -21,29 +21,9 @@ func JobFaults(job *harness.BackupJobRecord) *harness.BackupJobRecord {
 		return job
 	}
 	job = new(*job)
-	job.Failure = withFirstError(job.Failure, job.Runs, harness.JobBeforeRecovery)
-	job.FailureAfter = withFirstError(job.FailureAfter, job.Runs, harness.JobAfterRecovery)
 	job.Failure, job.Trace = withFault(job.Failure, job.Trace)
 	job.FailureAfter, job.TraceAfter = withFault(job.FailureAfter, job.TraceAfter)
 	return job
-}
-
-// withFirstError adds the first error of the failed run's whole output. A trace narrows that down to one command.
-func withFirstError(f *harness.JobFailure, runs []harness.JobRun, occasion harness.JobOccasion) *harness.JobFailure {
-	if f == nil || f.ExitCode == 0 || f.FirstError != "" || f.InOutage || f.AmongOldBackups {
-		return f
-	}
-	f = new(*f)
-	for _, run := range runs {
-		if run.Occasion != occasion || run.Host != f.Host {
-			continue
-		}
-		// The failure has the last line, which need not be an error.
-		if first := cmp.Or(words.FirstError(run.Output), words.ErrorIn(run.Output)); first != words.ErrorIn(f.Output) {
-			f.FirstError = first
-		}
-	}
-	return f
 }
 
 func withFault(f *harness.JobFailure, trace *harness.JobTrace) (*harness.JobFailure, *harness.JobTrace) {

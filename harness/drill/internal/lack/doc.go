@@ -16,7 +16,7 @@
 //   - `container`: `docker stop kube-apiserver`, or Compose 1's name `kv_etcd_1`
 //   - `network`: a name or an address outside the drill, `apt-get install`
 //   - `privilege`: `modprobe`, `podman`, some CPU limits, a `mount` that fails, or `iptables` without a user namespace
-//   - `file`: one that was not copied, one outside the directory in which it starts, or kubeadm's `admin.conf`
+//   - `file`: one that was not copied, one outside the directory in which it starts, or one in a container of the simulated kubelet
 //   - `login`: `etcdctl auth enable` on a cluster without authentication
 //   - `password`: etcd refuses a user or a password that `cluster.yaml` does not have
 //   - `ssh-port`: `ssh -p 2222`
@@ -69,6 +69,12 @@
 //   - a command in a trap or before the `exit` of a script that had failed already
 //
 // Names must match exactly.
+//
+// # Backup jobs
+//
+// A job that did not do its work is judged as a runbook that ended at the command at fault, whatever its exit status. A failed
+// `snapshot save` is not excused by what later commands lack. The command at fault may also have missed a mount, earlier backups,
+// or a file that the job does not create itself: see NodeState.
 //
 // # Parts of manifests
 //

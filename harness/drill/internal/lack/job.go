@@ -6,68 +6,78 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// AsRunbook returns the trace of a backup job that did not do its work as that of a runbook, for OfRunbook. That runbook ends at
+// the command at fault, so the job's exit status decides nothing.
+func AsRunbook(job *harness.JobTrace) *harness.RunbookTrace {
+	script := traced.Script(job.Commands)
+	shell := harness.TracedShell{Failed: true, Commands: script, LastError: job.Line.Text + "\n" + job.Output}
+	fault, ok := script.Fault(job.WroteNothing)
+	if ok && !slices.ContainsFunc(job.Sightings, func(s harness.Sighting) bool { return s.Probe }) {
+		shell.Commands = script[:fault.Index+1]
+	}
+
+	trace := &harness.RunbookTrace{Shells: []harness.TracedShell{shell}}
+	for _, s := range job.Sightings {
+		at := slices.IndexFunc(script, func(c harness.TracedCommand) bool {
+			return c.Failed && !c.Function && (reportsMissing(c.Output, s) || IsNamedIn(s, c.Text))
+		})
+		if at >= 0 && !s.Probe {
+			followsFailedSave := ok && at > fault.Index && traced.SavesSnapshot(fault.Command)
+			if followsFailedSave || script.IsIgnored(at) {
+				continue
+			}
+			s.Line = script[at].Place
+			s.Source = script[at].Text
+		}
+		trace.Sightings = append(trace.Sightings, s)
+	}
+	return trace
+}
+
 var (
-	// inaccessible matches the errors that a missing directory, owner or file of the user's nodes may cause.
-	inaccessible = lazyregexp.New(`(?i)no such file|directory nonexistent|permission denied|can't cd|cannot open|failed at step|already exists|file exists`)
 	// notMounted matches the messages of systemd, mountpoint and findmnt about a mount.
 	notMounted = lazyregexp.New(`PathIsMountPoint|\.mount\b|(^|\s)(mountpoint|findmnt)([\s:]|$)`)
+	// inaccessible matches an error about an absolute path, and captures the path.
+	inaccessible = lazyregexp.New(`(?i)(?:^|[\s'"‘])(/[^\s'"’:]+)['"’]?(?: for \w+|: cannot \w+)?: (?:no such file|permission denied|is a directory|directory nonexistent)` +
+		`|(?:can't cd to|cannot open|(?:no such file or directory|permission denied):) '?(/[^\s':]+)`)
 )
 
-// OfJob explains the failure of a backup job. It returns either doubt, a reason why the drill's hosts may have caused the
-// failure, or offPath, a program that the job did not find on its PATH. The first missing dependency that yields either is
-// used. The job must have a Trace and a Failure.
-func OfJob(job harness.BackupJobRecord) (doubt, offPath string) {
-	trace, f := job.Trace, job.Failure
-	for _, s := range trace.Sightings {
-		if s.OffPath != "" {
-			return "", s.OffPath
-		}
-		if s.Confirmed == nil {
-			continue
-		}
-		// The job may have continued after a notification that it could not send.
-		s.Missing = *s.Confirmed
-		if s.Program == "" || IsNamedIn(s, trace.Line.Text+"\n"+trace.Line.Output) || mayBeNeeded(s, "") {
-			return "the drill's hosts lack " + Describe(s.Missing), ""
-		}
+// exitNotFound is the status of a program that the shell did not find. Package scope decides about programs.
+const exitNotFound = 127
+
+// NodeState returns what the command at fault did not find of the state that a job builds on: a mount, a file that the job only
+// uses, or earlier backups. It returns "" if there is none. Unlike a runbook, a job meets that state in each run in production.
+func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
+	fault := trace.Line
+	printed := fault.Output
+	if len(trace.Commands) == 0 {
+		printed = cmp.Or(printed, trace.Output)
 	}
 
-	failed := shellscan.Calls(f.Command)
-	failedSilently := f.ExitCode != 0 && trace.Line.Failed && trace.Line.Output == ""
-	endedAtTest := failedSilently && slices.ContainsFunc(failed, shellscan.Call.Answers)
-	switch notAFile := cmp.Or(trace.NotAFile, usedAsFile(trace.Created, trace.Output)); {
-	case notAFile != "":
-		return "the drill has created " + notAFile + " as a directory: if it is a file on your nodes, copy it into the cluster's directory", ""
-	case trace.TestsMount, notMounted.MatchString(trace.Output), slices.ContainsFunc(failed, testsMount), lineMissedMount(trace):
-		return "the drill's hosts lack your mounts", ""
-	case f.ExitCode != 0 && inaccessible.MatchString(f.Output):
-		return "the job may depend on a file or a file owner that your nodes have, but the cluster's directory lacks", ""
-	case trace.EndedAtTest, endedAtTest && job.Delivered == 0:
-		return "the job may depend on your earlier backups, or on something else that is missing in the drill", ""
-	}
-	return "", ""
-}
-
-func testsMount(c shellscan.Call) bool { return c.Program == "mountpoint" || c.Program == "findmnt" }
-
-// lineMissedMount reports whether a test for a mount failed on the line of the command at fault.
-func lineMissedMount(trace *harness.JobTrace) bool {
-	return slices.ContainsFunc(trace.Commands, func(c harness.TracedCommand) bool {
-		return c.Failed && c.Place == trace.Line.Place && slices.ContainsFunc(shellscan.Calls(c.Text), testsMount)
+	decisive := traced.Script(trace.Commands).Decisive()
+	missedMount := slices.ContainsFunc(trace.Commands, func(c harness.TracedCommand) bool {
+		return c.Failed && traced.TestsMount(c.Text) && (c.Place == fault.Place || (fault.Place == "" && slices.Contains(decisive, c)))
 	})
-}
-
-// usedAsFile returns the first of these directories for which a job's output has the message of EISDIR, or "".
-func usedAsFile(dirs []string, output string) string {
-	for line := range strings.Lines(output) {
-		at := slices.IndexFunc(dirs, func(dir string) bool { return strings.Contains(line, dir) && !strings.Contains(line, dir+"/") })
-		if at >= 0 && strings.Contains(strings.ToLower(line), "is a directory") {
-			return dirs[at]
-		}
+	if missedMount || notMounted.MatchString(printed) {
+		return "your mounts"
+	}
+	if m := inaccessible.FindStringSubmatch(printed); m != nil && fault.ExitCode != exitNotFound && !isOutput(job, m[1]+m[2]) {
+		return m[1] + m[2] + " as your nodes may have it"
+	}
+	if job.Delivered == 0 && fault.Failed && printed == "" && slices.ContainsFunc(shellscan.Calls(fault.Text), shellscan.Call.Answers) {
+		return "your earlier backups, or something else that the job tests for"
 	}
 	return ""
+}
+
+// isOutput reports whether a job would have to create a file itself: a database, a temporary file, or one among its backups.
+func isOutput(job *harness.BackupJobRecord, file string) bool {
+	return strings.Contains(file, ".db") || slices.ContainsFunc(append([]string{"/dev", "/tmp", "/var/tmp"}, job.Locations...), func(dir string) bool {
+		return strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/")
+	})
 }

@@ -146,6 +146,9 @@ func Describe(l harness.Lack) string {
 	case harness.LacksVariable, harness.LacksImage, harness.LacksContainer:
 		return "the " + string(l.Kind) + " " + l.Name
 	default:
+		if IsInContainer(l.Name) {
+			return l.Name + " (only --kubernetes runs real containers)"
+		}
 		return l.Name
 	}
 }

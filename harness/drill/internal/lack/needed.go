@@ -45,7 +45,7 @@ func mayBeNeeded(s harness.Sighting, script string) bool {
 
 	switch {
 	case s.Missing.Kind == harness.LacksFile:
-		return !credentials.MatchString(s.Missing.Name) && !kubeadmFiles.MatchString(s.Missing.Name)
+		return !credentials.MatchString(s.Missing.Name)
 	case program == "":
 		return false
 	case len(typed) == 0 && (s.Missing.Kind == harness.LacksImage || s.Missing.Kind == harness.LacksContainer):

@@ -53,7 +53,7 @@ func TestACommandMayBeNeededUnlessItIsHarmless(t *testing.T) {
 		{network, Repository, "ssh db-1 apt-get install tree", false},
 		{harness.LacksFile, "/root/.kube/config", "cp ~/.kube/config .", false},
 		{harness.LacksUnit, "patroni", "systemctl stop patroni", false},
-		{harness.LacksFile, "/etc/kubernetes/admin.conf", "cp /etc/kubernetes/admin.conf .", false},
+		{harness.LacksFile, "/root/.kube/config", "cp /root/.kube/config .", false},
 	} {
 		if got := mayBeNeeded(harness.Sighting{Missing: harness.Lack{Kind: c.kind, Name: c.name}, Source: c.text}, ""); got != c.want {
 			t.Errorf("%s: got %t, want %t", c.text, got, c.want)

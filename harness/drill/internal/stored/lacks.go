@@ -5,7 +5,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -19,14 +18,7 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 	}
 	decided.Runbook.Lacks = slices.Concat(decided.Runbook.Lacks, lack.OfManifests(ev))
 
-	decided.BackupJob = derived.JobFaults(ev.BackupJob)
-	if ev.BackupJob != nil && ev.BackupJob.Trace != nil && ev.BackupJob.Failure != nil {
-		job := *decided.BackupJob
-		failure := *job.Failure
-		failure.Doubt, failure.OffPath = lack.OfJob(job)
-		job.Failure = &failure
-		decided.BackupJob = &job
-	}
+	decided.BackupJob = judgedJob(ev.BackupJob)
 	return &decided
 }
 

@@ -69,8 +69,22 @@ func cleansUp(c harness.TracedCommand) bool {
 	return !c.Failed && has(c.Text, func(call shellscan.Call) bool { return call.Is(shellscan.Removes, shellscan.Notifies, shellscan.Sends) })
 }
 
-func savesSnapshot(c harness.TracedCommand) bool {
+// SavesSnapshot reports whether a command asks etcd for a snapshot.
+func SavesSnapshot(c harness.TracedCommand) bool {
 	return has(c.Text, func(call shellscan.Call) bool { return call.Is(shellscan.SavesSnapshot) })
+}
+
+// Notifies reports whether a command sends a notification or a request, such as a ping of a monitor.
+func Notifies(c harness.TracedCommand) bool {
+	return has(c.Text, func(call shellscan.Call) bool {
+		fetches := call.Program == "curl" || call.Program == "wget"
+		return call.Is(shellscan.Notifies, shellscan.Sends) || (fetches && !call.Substituted && !call.Is(shellscan.Downloads))
+	})
+}
+
+// TestsMount reports whether a command asks whether a directory is mounted.
+func TestsMount(command string) bool {
+	return has(command, func(c shellscan.Call) bool { return c.Program == "mountpoint" || c.Program == "findmnt" })
 }
 
 func probes(command string) bool { return first(command).Is(shellscan.Probes) }

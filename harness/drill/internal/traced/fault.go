@@ -14,6 +14,7 @@ import (
 // Fault is the command because of which a script did not do its work.
 type Fault struct {
 	Command harness.TracedCommand
+	Index   int    // its position in the script
 	Message string // its error, or else what the script printed before it exited
 	// Guard is true if the command is a test, after which the script exited with a message.
 	Guard bool
@@ -42,7 +43,7 @@ func (s Script) Fault(filesGone bool) (_ Fault, ok bool) {
 		return Fault{}, false
 	}
 
-	f := Fault{Command: s.asWritten(at), Message: words.ErrorIn(s[at].Output)}
+	f := Fault{Command: s.asWritten(at), Index: at, Message: words.ErrorIn(s[at].Output)}
 	if at == stop && gaveUp {
 		f.Message = cmp.Or(f.Message, s.Messages(), words.ErrorIn(lastOutput))
 		f.Guard = !isError(s[at]) && slices.ContainsFunc(s[at+1:], func(c harness.TracedCommand) bool { return Prints(c.Text) })
@@ -71,14 +72,14 @@ func (s Script) stop() int {
 }
 
 // failedProgram returns the index of the first error that a script did not handle, preferably one with a message, because later
-// errors may follow from it. Without one, it returns the last error that may have been handled, or -1.
+// errors may follow from it. Without one, it returns the last error that may have been handled or is a notification's, or -1.
 func (s Script) failedProgram(stop int) int {
 	silent := -1
 	tested := -1
 	for i, c := range s {
 		switch rest := s[i+1:]; {
-		case !isError(c), i != stop && rest.makesUpFor(c):
-		case i != stop && rest.mayHandle(c):
+		case !isError(c), i != stop && (rest.makesUpFor(c) || (Notifies(c) && !c.Tested)):
+		case Notifies(c), i != stop && rest.mayHandle(c):
 			tested = i
 		case c.Output != "":
 			return i
@@ -100,13 +101,10 @@ func isError(c harness.TracedCommand) bool {
 // makesUpFor reports whether s, the commands after a failed one, ignore it, repeat it with success, or run an alternative in the
 // same line. Only a snapshot makes up for a snapshot.
 func (s Script) makesUpFor(failed harness.TracedCommand) bool {
-	if savesSnapshot(failed) {
-		return slices.ContainsFunc(s, func(c harness.TracedCommand) bool { return savesSnapshot(c) && !c.Failed && !c.Function })
+	if SavesSnapshot(failed) {
+		return slices.ContainsFunc(s, func(c harness.TracedCommand) bool { return SavesSnapshot(c) && !c.Failed && !c.Function })
 	}
-	isRetry := func(c harness.TracedCommand) bool {
-		return c.Place == failed.Place && c.Text == failed.Text && !c.Failed
-	}
-	if (len(s) > 0 && ignores(s[0].Text)) || slices.ContainsFunc(s, isRetry) {
+	if s.repeats(failed) || (len(s) > 0 && ignores(s[0].Text)) {
 		return true
 	}
 	return s.mayHandle(failed) && location.Parse(s[slices.IndexFunc(s, Works)].Place).IsWithin(failed.Place)
@@ -115,7 +113,7 @@ func (s Script) makesUpFor(failed harness.TracedCommand) bool {
 // mayHandle reports whether the script tested the status of a failed command, and the next work in s succeeded.
 func (s Script) mayHandle(failed harness.TracedCommand) bool {
 	next := slices.IndexFunc(s, Works)
-	return failed.Tested && !savesSnapshot(failed) && next >= 0 && !s[next].Failed
+	return failed.Tested && !SavesSnapshot(failed) && next >= 0 && !s[next].Failed
 }
 
 // asWritten returns the command at an index. If its function only passes on its arguments, as `retry` does, or only exits, as
@@ -149,7 +147,7 @@ func (s Script) EndedForProbe(place string) bool {
 	}
 	last := s[len(s)-1]
 	stopped := last.Failed && (Exits(last.Text) || !last.Tested)
-	if !stopped && slices.ContainsFunc(s, savesSnapshot) {
+	if !stopped && slices.ContainsFunc(s, SavesSnapshot) {
 		return false
 	}
 	askedMore := false // a later question decided, unless it read the probe's output
@@ -160,6 +158,38 @@ func (s Script) EndedForProbe(place string) bool {
 		askedMore = askedMore || probes(c.Text) || (tests(c.Text) && !slices.Contains(variablesIn(c.Text), "?"))
 	}
 	return false
+}
+
+// IsIgnored reports whether `|| true` follows the command at an index.
+func (s Script) IsIgnored(at int) bool { return at+1 < len(s) && ignores(s[at+1].Text) }
+
+// Obstacles returns the errors, and the questions about the host, that may have kept a script from a part of its work: those because
+// of which it ended, and those whose status it tested.
+func (s Script) Obstacles() (ending, tested Script) {
+	if len(s) == 0 {
+		return nil, nil
+	}
+	last := s[len(s)-1]
+	gaveUp := Exits(last.Text) || (last.Failed && !last.Tested)
+	if gaveUp || last.Failed {
+		ending = slices.DeleteFunc(s.Decisive(), func(c harness.TracedCommand) bool {
+			asksHost := probes(c.Text) || has(c.Text, shellscan.Call.TestsFile)
+			return !isError(c) && (!gaveUp || !asksHost)
+		})
+	}
+	for i, c := range s {
+		if c.Tested && (isError(c) || (c.Failed && probes(c.Text))) && !s.IsIgnored(i) && !s[i+1:].repeats(c) {
+			tested = append(tested, c)
+		}
+	}
+	return ending, tested
+}
+
+// repeats reports whether s, the commands after a failed one, run it again with success.
+func (s Script) repeats(failed harness.TracedCommand) bool {
+	return slices.ContainsFunc(s, func(c harness.TracedCommand) bool {
+		return c.Place == failed.Place && c.Text == failed.Text && !c.Failed
+	})
 }
 
 func (s Script) lastIndex(test func(harness.TracedCommand) bool) int {

@@ -181,6 +181,9 @@ func (s Scope) isOwnUnit(name string) bool {
 
 // relative returns a path relative to the runbook's directory, if it begins there.
 func (s Scope) relative(name string) string {
+	if s.CopiedTo == "" { // a backup job has no such directory
+		return path.Clean(name)
+	}
 	return path.Clean(strings.TrimPrefix(name, s.CopiedTo+"/"))
 }
 
@@ -193,7 +196,7 @@ func (s Scope) isLeftOut(l harness.Lack) bool {
 	switch {
 	case s.Cluster.IsWithheld(l.Host, l.Name):
 		return false
-	case lack.NamesCredentials(l.Name), s.Cluster.HasKubelets() && s.Cluster.Kubernetes == nil && lack.IsKubeadmFile(l.Name):
+	case lack.NamesCredentials(l.Name), s.Cluster.HasKubelets() && s.Cluster.Kubernetes == nil && lack.IsInContainer(l.Name):
 		return true
 	case s.Cluster.Job.IsOnVolume(l.Name) && len(s.Cluster.Members) > 1: // another node may have written it during the recovery
 		return true

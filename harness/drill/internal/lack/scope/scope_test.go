@@ -79,10 +79,17 @@ func TestMessagesAreLacksUnlessTheRunbookIsWrong(t *testing.T) {
 	}
 }
 
-func TestRealNodesLackNeitherAnAPIServerNorKubeadmsFiles(t *testing.T) {
+func TestABackupJobLacksAProgramAtAnAbsolutePath(t *testing.T) {
+	job := Scope{Cluster: &layout.Cluster{}}
+	if !confirms(job, harness.Lack{Kind: harness.LacksProgram, Name: "/snap/bin/gsutil", Host: "m1"}) {
+		t.Error("got a mistake, want a missing dependency")
+	}
+}
+
+func TestRealNodesLackNeitherAnAPIServerNorTheFilesOfContainers(t *testing.T) {
 	for _, l := range []harness.Lack{
 		{Kind: harness.LacksNetwork, Name: "m1:6443"},
-		{Kind: harness.LacksFile, Name: "/etc/kubernetes/admin.conf", Host: "m1"},
+		{Kind: harness.LacksFile, Name: "/proc/812/root/tmp/a.db", Host: "m1"},
 	} {
 		for _, k := range []*layout.Kubernetes{nil, {}} {
 			s := Scope{Cluster: &layout.Cluster{Supervisor: layout.Kubelet, Kubernetes: k, Members: []layout.Member{{Host: "m1"}}}, CopiedTo: "/opt/runbook"}
@@ -250,7 +257,7 @@ func TestAFileIsALackOnlyIfTheUserIsKnownToHaveIt(t *testing.T) {
 		"it was left out":                    {"doc.go", 1, true},
 		"it was copied":                      {"scope.go", 1, false},
 		"the directory itself":               {".", 1, false},
-		"of kubeadm, under systemd":          {"/etc/kubernetes/admin.conf", 3, false},
+		"of a container, under systemd":      {"/proc/812/root/tmp/a.db", 3, false},
 		"on a shared volume":                 {"/mnt/backups/a.db", 3, true},
 		"on the volume of the only node":     {"/mnt/backups/a.db", 1, false},
 		"etcd's settings on the workstation": {"/etc/default/etcd", 1, false},

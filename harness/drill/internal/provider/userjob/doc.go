@@ -86,14 +86,12 @@
 //
 // The drill is inconclusive if the job:
 //
-//   - needs a program or a server that the hosts lack
-//   - exits with an error on a missing file, mount or permission
+//   - needs something that the hosts lack, whatever its exit status: see package lack
 //   - fails, and the drill then measures less free space than twice the database and 4 MiB, on Docker's disk, in /tmp or in one
 //     of the job's directories. A disk that a fault has filled does not count, and neither does what the job prints about space.
 //   - encrypts its backups, and `decrypt` is not set
 //   - takes more than two minutes, plus a second for each 32 MiB
 //   - times out while this machine is overloaded
-//   - ends its first run without a message, at a command that lists or tests something
 //
 // # Old backups
 //
@@ -120,6 +118,10 @@
 //
 // If the job exits with an error and keeps its last backup, it may have tried to read a placeholder. The check is then
 // inconclusive, as it is if the job also takes no backup without the placeholders.
+//
+// Unless the job exits with status 0 and removes old backups in each location, the drill repeats that run with tracing. The check is
+// inconclusive if the job stopped early: a command failed, or did not find a program or a file, and a later command that may prune
+// never ran.
 //
 // # The run in an outage
 //

@@ -1,10 +1,8 @@
 package userjob
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
@@ -12,28 +10,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // explain runs a failed job again, and records its trace. The failure gets the line that starts the job, which the evaluation
 // replaces with the command at fault. Doubt is set if the drill, rather than the job, may be the cause.
 func (j *Job) explain(ctx context.Context, a attempt) error {
 	f := a.failure
-	hosts := j.hosts(ctx)
-	at := slices.IndexFunc(hosts, func(h jobHost) bool { return h.machine.Name() == f.Host })
-	if at < 0 || f.Unscheduled || f.Doubt != "" {
+	h, ok := j.hostNamed(ctx, f.Host)
+	if !ok || f.Unscheduled || f.Doubt != "" {
 		return nil
 	}
-	h := hosts[at]
 	r := a.results[slices.IndexFunc(a.results, func(r result) bool { return r.host == f.Host })]
 	r.line.locate(f)
-	if f.ExitCode != 0 {
-		f.Output = r.message
-	}
-	lastLines, err := h.lastLines(ctx, r, a.started)
+	printed, err := h.printedBy(ctx, r, a.started)
 	if err != nil {
 		return err
 	}
-	f.Output = cmp.Or(f.Output, strings.Join(lastLines, "; "))
+	f.Output = words.Clip(words.ErrorIn(j.site.Recorder.Passwords.Known(printed)), maxQuote)
 	f.Doubt = r.doubt
 	if r.notStarted || r.doubt != "" {
 		return nil
@@ -44,30 +38,37 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 			return err
 		}
 	}
-	var reports unreached
-	if !struck {
-		for _, machine := range j.site.Hosts.WithOthers() {
-			reports.listen(ctx, machine, guess.Recorder{Site: j.site, Cluster: j.cluster, Host: machine.Name()})
-		}
-	}
-	run, err := j.scheduler.trace(ctx, h)
+	run, trace, err := j.trace(ctx, h, r, !struck) // after the fault, the job has worked on these hosts
 	if err != nil {
 		return err
 	}
-	commands, probes := run.Commands(f.ExitCode)
-	trace := &harness.JobTrace{Commands: commands, WroteNothing: len(a.written) == 0, Output: r.output + run.Output(), Created: h.job.SandboxPaths}
+	trace.WroteNothing = len(a.written) == 0
 	if slices.Contains(j.cutOffOn, f.Host) && !askedEtcd(run.Lines(), trace.Output) {
 		f.Doubt = j.exemptFromRedaction("the drill had to end the job's run in the disaster, which may have left a lock")
 	}
 	if struck {
 		j.record.TraceAfter = trace
-		return nil // the job worked on these hosts before the fault
+	} else {
+		j.record.Trace = trace
 	}
-	if trace.Sightings, err = j.confirm(ctx, h, r, slices.Concat(sightingsIn(run.Output()+r.output), probes, reports.all())); err != nil {
-		return err
-	}
-	j.record.Trace = trace
 	return nil
+}
+
+// trace repeats a host's run with tracing. If mayLack is set, it also records the job's missing dependencies.
+func (j *Job) trace(ctx context.Context, h jobHost, r result, mayLack bool) (jobtrace.Run, *harness.JobTrace, error) {
+	var reports unreached
+	if mayLack {
+		for _, machine := range j.site.Hosts.WithOthers() {
+			reports.listen(ctx, machine, guess.Recorder{Site: j.site, Cluster: j.cluster, Host: machine.Name()})
+		}
+	}
+	run, err := j.scheduler.trace(ctx, h)
+	commands, probes := run.Commands(r.code)
+	trace := &harness.JobTrace{Commands: commands, Output: r.output + run.Output()}
+	if mayLack && err == nil {
+		trace.Sightings, err = j.confirm(ctx, h, r, slices.Concat(sightingsIn(run.Output()+r.output), probes, reports.all()))
+	}
+	return run, trace, err
 }
 
 // requestToEtcd matches a command that asks etcd, and the errors of etcd's client.

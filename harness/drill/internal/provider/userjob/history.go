@@ -61,6 +61,8 @@ type history struct {
 	zones   []time.Duration // the time zones that the job uses in names
 	spared  map[string]bool // the paths that are neither backups nor dated, such as a log
 
+	run       attempt     // the last good run
+	pruned    bool        // among old backups, the job removed some in each place
 	newest    []datedFile // the files of the last good run
 	revisions []int64     // the revisions of that run's backups
 	now       time.Time   // the reference time for the ages in the last scene
@@ -96,6 +98,7 @@ func (j *Job) newHistory(a attempt) *history {
 
 // adopt makes a run the last good one. A backup with a fixed name stays, because the run may have written the same bytes to it.
 func (h *history) adopt(a attempt) {
+	h.run = a
 	h.newest = slices.DeleteFunc(h.newest, func(d datedFile) bool { return d.name.IsDated() || !slices.Contains(h.catalog.files, d.file) })
 	for _, f := range a.written {
 		name := datedname.Find(f.relativePath(), a.started, a.started.Add(a.took), h.zones...)
@@ -180,6 +183,15 @@ func (h *history) ages(p place) (ages []int) {
 		ages = append(ages, age)
 	}
 	return ages
+}
+
+// amongOldBackups returns the scene in which each place has all its simulated past runs.
+func (h *history) amongOldBackups() scene {
+	full := scene{age: 1, older: map[place][]int{}}
+	for _, d := range h.datedBackups() {
+		full.older[d.file.place()] = h.ages(d.file.place())
+	}
+	return full
 }
 
 // has reports whether a place still has the file of an age.

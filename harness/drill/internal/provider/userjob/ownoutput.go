@@ -10,14 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// maxOwnLines is how many lines of its own output the failure of a job quotes.
-const maxOwnLines = 4
-
 // logFile matches the path of a log in a script.
 var logFile = lazyregexp.New(`[\s="'>-](/[\w./-]+\.log)\b`)
 
-// lastLines returns the end of a run's output. If it printed nothing, that is the end of the logs that its commands name.
-func (h jobHost) lastLines(ctx context.Context, r result, started time.Time) (lines []string, err error) {
+// printedBy returns a run's output. If it printed nothing, that is the end of the logs that its commands name.
+func (h jobHost) printedBy(ctx context.Context, r result, started time.Time) (output string, err error) {
 	logs := slices.Clone(h.job.Logs)
 	for _, script := range h.job.Scripts {
 		for _, m := range logFile.FindAllStringSubmatch(string(script.Content), -1) {
@@ -25,7 +22,7 @@ func (h jobHost) lastLines(ctx context.Context, r result, started time.Time) (li
 		}
 	}
 
-	output := r.output
+	output = r.output
 	if strings.TrimSpace(output) == "" && len(logs) > 0 {
 		// The script may append a computed suffix to a path, hence the glob. Only logs written by this run are read, never a
 		// dump of etcd's keys.
@@ -35,12 +32,5 @@ for log; do find "$log"* -maxdepth 0 -type f -newermt "@$since" \( -name '*.log'
 		since := strconv.FormatInt(started.Unix()-1, 10) // the time of a file is coarse
 		output, _, err = h.sh(ctx, printLogs, append([]string{since}, slices.Compact(logs)...)...)
 	}
-
-	for line := range strings.Lines(output) {
-		line = lastLine(line)
-		if line != "" {
-			lines = append(lines, line)
-		}
-	}
-	return lines[max(0, len(lines)-maxOwnLines):], err
+	return output, err
 }

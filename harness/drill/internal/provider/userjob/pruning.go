@@ -18,9 +18,8 @@ import (
 func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness.JobFailure) error {
 	j.scheduler.pruning(f.Host).locate(f)
 	scheduler, isOnHosts := j.scheduler.(*onHosts)
-	hosts := j.hosts(ctx)
-	at := slices.IndexFunc(hosts, func(host jobHost) bool { return host.machine.Name() == f.Host })
-	if !isOnHosts || at < 0 || len(hosts[at].job.Scripts) == 0 {
+	host, ok := j.hostNamed(ctx, f.Host)
+	if !isOnHosts || !ok || len(host.job.Scripts) == 0 {
 		return nil
 	}
 
@@ -42,11 +41,11 @@ func (j *Job) locatePruning(ctx context.Context, h *history, s scene, f *harness
 	if f.InOutage {
 		_, err = j.runInOutage(ctx, maxOutage+a.took, func() []result {
 			var r result
-			run, r.err = scheduler.traceWith(ctx, hosts[at], append(env, failingEtcdctl))
+			run, r.err = scheduler.traceWith(ctx, host, append(env, failingEtcdctl))
 			return []result{r}
 		})
 	} else {
-		run, err = scheduler.traceWith(ctx, hosts[at], env)
+		run, err = scheduler.traceWith(ctx, host, env)
 	}
 	if l, ok := pruningLine(run.Lines()); ok {
 		jobLine{l.Text, l.Start.String()}.locate(f)
@@ -99,6 +98,16 @@ func (h *history) pruningIn(p place, s scene) pruning {
 		}
 	}
 	return count
+}
+
+// prunedEverywhere reports whether the last run has removed old backups of a scene in each place.
+func (h *history) prunedEverywhere(s scene) bool {
+	for p := range s.older {
+		if h.pruningIn(p, s).removed == 0 {
+			return false
+		}
+	}
+	return len(s.older) > 0
 }
 
 // describePruning says how many old backups of a scene the last run has removed. These are assumptions, because the drill does

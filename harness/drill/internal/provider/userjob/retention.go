@@ -59,6 +59,9 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	if f == nil && err == nil {
 		f, err = j.tryInOutage(ctx, h, a, next)
 	}
+	if f == nil && err == nil {
+		f, err = j.judgeUnfinished(ctx, h)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -68,10 +71,7 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 // tryAmongOldBackups runs the job on a full history. It returns the ages that the surviving backups have at the next run.
 func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]int, *harness.JobFailure, error) {
 	dated := h.datedBackups()
-	full := scene{age: 1, older: map[place][]int{}}
-	for _, d := range dated {
-		full.older[d.file.place()] = h.ages(d.file.place())
-	}
+	full := h.amongOldBackups()
 	j.site.Recorder.SayRoutine(harness.BackupEvent, "", "running the backup job with old backups present, to test its retention")
 	a, err := j.tryIn(ctx, h, full)
 	if err != nil {
@@ -103,6 +103,7 @@ func (j *Job) tryAmongOldBackups(ctx context.Context, h *history) (map[place][]i
 	for _, text := range h.describePruning(full) {
 		j.site.Recorder.AddAssumption("%s", text)
 	}
+	h.pruned = h.prunedEverywhere(full)
 	h.adopt(a)
 	return left, nil, nil
 }

@@ -33,6 +33,7 @@ type unreached struct {
 
 // listen starts collecting a host's reports of unreachable addresses.
 func (u *unreached) listen(ctx context.Context, h harness.Host, guesses guess.Recorder) {
+	ctx = context.WithoutCancel(ctx) // the host's later guesses arrive here too
 	h.(realhost.Host).HandleCalls(func(conn net.Conn) {
 		_ = bastion.Answer(ctx, conn, reportsOf{u, guesses}) // Do does not fail
 	})
@@ -104,7 +105,7 @@ func (j *Job) confirm(ctx context.Context, h jobHost, r result, seen []harness.S
 
 // confirmByFiles sets Confirmed if the user's machines may have the missing thing, as far as the cluster's files tell.
 func confirmByFiles(at *site.Site, cluster *layout.Cluster, s harness.Sighting) harness.Sighting {
-	if s.Missing.Kind == harness.LacksFile && !path.IsAbs(s.Missing.Name) {
+	if s.Missing.Kind == harness.LacksFile && (!path.IsAbs(s.Missing.Name) || cluster.Job.IsOnVolume(s.Missing.Name)) {
 		return s
 	}
 	known := scope.Scope{Cluster: cluster, Addresses: at.Hosts.Addresses()}

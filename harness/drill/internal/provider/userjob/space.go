@@ -3,19 +3,17 @@ package userjob
 import (
 	"context"
 	"path"
-	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 )
 
 // isDiskFull reports whether a host has too little space for a backup, on Docker's disk or in a directory of the job.
 func (j *Job) isDiskFull(ctx context.Context, host string) bool {
-	hosts := j.hosts(ctx)
-	at := slices.IndexFunc(hosts, func(h jobHost) bool { return h.machine.Name() == host })
-	if at < 0 {
+	h, ok := j.hostNamed(ctx, host)
+	if !ok {
 		return false
 	}
-	machine := hosts[at].machine
+	machine := h.machine
 
 	dirs := []string{"/tmp"}
 	for _, location := range j.cluster.Job.Files {

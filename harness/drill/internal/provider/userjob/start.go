@@ -38,6 +38,16 @@ func hostsOf(ctx context.Context, s *site.Site, cluster *layout.Cluster) (hosts 
 
 func (j *Job) hosts(ctx context.Context) []jobHost { return hostsOf(ctx, j.site, j.cluster) }
 
+// hostNamed returns a host of the job, if it is on.
+func (j *Job) hostNamed(ctx context.Context, name string) (_ jobHost, ok bool) {
+	for _, h := range j.hosts(ctx) {
+		if h.machine.Name() == name {
+			return h, true
+		}
+	}
+	return jobHost{}, false
+}
+
 // result is the outcome of the job on one host.
 type result struct {
 	host        string
