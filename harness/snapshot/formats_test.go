@@ -396,7 +396,7 @@ func TestADeltaIsComparedWithItsChecksum(t *testing.T) {
 
 // gzip records the size modulo 4 GiB. The test needs as much disk.
 func TestAGzipAbove4GiBIsWhole(t *testing.T) {
-	needs.Declare(t, needs.CPU, needs.Slow)
+	needs.Declare(t, needs.CPU)
 	db := aSnapshot(t, 10)
 	var file bytes.Buffer
 	packed, sum := must(gzip.NewWriterLevel(&file, gzip.BestSpeed)), sha256.New()

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
-	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // needRclone gives the test an rclone without remotes, and a directory with these files. The first is the oldest.
@@ -38,7 +37,6 @@ func needRclone(t *testing.T, content []byte, names ...string) (dir string) {
 }
 
 func TestRcloneFindsFilesFoldersAndPrefixes(t *testing.T) {
-	needs.Declare(t, needs.Slow)
 	dir := needRclone(t, good(t, 3), "a/[x] {y},z+1/one.db", "a/[x] {y},z+2.db", "b/-ü *?.db", "b/new\nline.db", "c/c", "d/x.db", "d/lost+found/y.db", "e-old.db", "e-new/z.db")
 	t.Setenv("RCLONE_CONFIG_BACKUPS_TYPE", "alias")
 	t.Setenv("RCLONE_CONFIG_BACKUPS_REMOTE", dir)

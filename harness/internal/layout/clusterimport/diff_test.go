@@ -12,7 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -187,7 +186,6 @@ func TestDiffReportsAndUpdatesEachChange(t *testing.T) {
 }
 
 func TestAnUpdateDoesNotAcceptWhatDrillsWouldHide(t *testing.T) {
-	needs.Declare(t, needs.Slow)
 	fakeNodes(t, memberNode("a")+onlyMemberA+timerOnA+"-- a/opt/save --\n#!/bin/sh\n")
 	must(t, os.Chmod("a/opt/save", 0o755))
 	_, err := run(t, Options{Add: []string{"/opt/save"}}, "a")
@@ -241,7 +239,6 @@ func TestDiffKeepsSecretsOut(t *testing.T) {
 }
 
 func TestDiffFollowsTheMembers(t *testing.T) {
-	needs.Declare(t, needs.Slow)
 	importA(t, memberNode("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
 	const entry = `,{"name":"b","peerURLs":["http://b:2380"]}`
 	edit(t, "a/says/list", "]", entry+"]")
@@ -282,7 +279,6 @@ func TestWhatCannotBeReadIsNotUnchanged(t *testing.T) {
 }
 
 func TestAFailedUpdateCanBeRepeated(t *testing.T) {
-	needs.Declare(t, needs.Slow)
 	importA(t, "", "/opt/*")
 	edit(t, onNodeA, "", "# theirs\n")
 	edit(t, "a/opt/new", "", "true\n")
