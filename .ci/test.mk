@@ -32,7 +32,7 @@ test-all: compile-tests kubernetes other-programs
 endif
 
 # Every case runs live on each of its kinds of host.
-soak: export FIREDRILL_REQUIRE ?= container,kubernetes
+soak: export FIREDRILL_REQUIRE ?= processes,container,kubernetes
 soak: compile-tests kubernetes
 	$(SHARDS) $(or $(SHARD:%=soak-%),soak)
 

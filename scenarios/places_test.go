@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/container"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 
@@ -81,10 +82,26 @@ func (p place) must(ctx context.Context) harness.Runtime {
 	GinkgoHelper()
 	rt, err := p.open(ctx)
 	if errors.Is(err, errNoEngine) {
-		Skip(err.Error())
+		skipFor(errNoEngine.Error(), "install Docker, and add your user to the group docker", err)
 	}
 	Expect(err).NotTo(HaveOccurred())
 	return rt
+}
+
+// requiredProcesses is the word of FIREDRILL_REQUIRE for hosts that are processes.
+const requiredProcesses = "processes"
+
+// skipWithoutProcesses skips a spec if this machine cannot run processes as hosts, unless they are required.
+func skipWithoutProcesses() {
+	if _, err := process.New(process.Options{}); err != nil && !required.Is(requiredProcesses) {
+		_, remedy := hint.Cut(err.Error())
+		skipFor("processes cannot be hosts here", remedy, err)
+	}
+}
+
+// skipFor skips a spec. The summary of the shards has only the last line of the message, so that has the problem and its remedy.
+func skipFor(problem, remedy string, cause error) {
+	Skip(fmt.Sprintf("%v\n%s: %s", cause, problem, remedy))
 }
 
 // mustSupport skips a spec whose faults this machine cannot inject, unless they are required.

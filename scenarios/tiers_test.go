@@ -54,7 +54,11 @@ var _ = Describe("case", func() {
 func declares(needed ...needs.Need) Labels { return needs.Labels(needed...) }
 
 var _ = BeforeEach(func() {
-	needs.Declare(GinkgoT(), needs.OfLabels(CurrentSpecReport().Labels())...)
+	needed := needs.OfLabels(CurrentSpecReport().Labels())
+	needs.Declare(GinkgoT(), needed...)
+	if slices.Contains(needed, needs.Hosts) {
+		skipWithoutProcesses()
+	}
 })
 
 // drillOn returns the labels of every drill on a kind of host.
