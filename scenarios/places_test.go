@@ -88,12 +88,9 @@ func (p place) must(ctx context.Context) harness.Runtime {
 	return rt
 }
 
-// requiredProcesses is the word of FIREDRILL_REQUIRE for hosts that are processes.
-const requiredProcesses = "processes"
-
 // skipWithoutProcesses skips a spec if this machine cannot run processes as hosts, unless they are required.
 func skipWithoutProcesses() {
-	if _, err := process.New(process.Options{}); err != nil && !required.Is(requiredProcesses) {
+	if _, err := process.New(process.Options{}); err != nil && !required.Is(needs.RequiredProcesses) {
 		_, remedy := hint.Cut(err.Error())
 		skipFor("processes cannot be hosts here", remedy, err)
 	}

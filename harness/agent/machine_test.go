@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
@@ -44,6 +45,7 @@ func newMachine(t *testing.T) *machine {
 	if _, err := program(); err != nil {
 		t.Skip(err)
 	}
+	needs.Chroot(t)
 	m, err := makeMachine(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
@@ -95,14 +97,11 @@ func (m *machine) ClientAddress() string { return "127.0.0.1:2379" }
 
 func (m *machine) command(args ...string) *exec.Cmd {
 	cmd := &exec.Cmd{Path: "/firedrill", Args: append([]string{"firedrill", "agent"}, args...), Dir: "/", Env: []string{"PATH=/bin:/opt/etcd/bin", "ETCDCTL_API=2"}, Stderr: &m.said}
-	cmd.SysProcAttr = &syscall.SysProcAttr{Chroot: m.root, Setsid: true}
+	cmd.SysProcAttr = needs.ChrootRights()
+	cmd.SysProcAttr.Chroot = m.root
+	cmd.SysProcAttr.Setsid = true
 	if m.pids {
 		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWPID
-	}
-	if os.Geteuid() != 0 {
-		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
-		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
 	}
 	return cmd
 }

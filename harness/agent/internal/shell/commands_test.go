@@ -7,12 +7,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"time"
 )
 
 // The commands of our own, as documents use them. Every script runs in a
 // directory of its own with a file "f" and a tree "d" in it.
 func TestCommands(t *testing.T) {
+	needs.Chroot(t) // one skip, instead of one for each script
 	for _, tt := range []struct {
 		script string
 		code   int

@@ -15,6 +15,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
@@ -39,6 +40,7 @@ func (anyThread) Start(start func() error) error { return start() }
 // runIn runs a script in a chroot, so that it cannot touch this machine's files.
 func runIn(t *testing.T, root, script string) harness.Output {
 	t.Helper()
+	needs.Chroot(t)
 	program, err := os.Executable()
 	if err = errors.Join(err, os.MkdirAll(filepath.Join(root, "tmp"), 0o755)); err != nil {
 		t.Fatal(err)
@@ -48,13 +50,7 @@ func runIn(t *testing.T, root, script string) harness.Output {
 	var stdout, stderr strings.Builder
 	cmd := exec.CommandContext(ctx, program, root, script)
 	cmd.Args[0], cmd.Env, cmd.Stdout, cmd.Stderr = "chroot-sh", []string{}, &stdout, &stderr
-	if os.Geteuid() != 0 {
-		cmd.SysProcAttr = &syscall.SysProcAttr{
-			Cloneflags:  syscall.CLONE_NEWUSER,
-			UidMappings: []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}},
-			GidMappings: []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}},
-		}
-	}
+	cmd.SysProcAttr = needs.ChrootRights()
 	if err := cmd.Run(); cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
