@@ -15,6 +15,10 @@ const (
 	maxCompared = 8                // the most backups that are read to detect other clusters
 	maxTries    = 3                // the most files of a series that are read to identify its cluster
 	runWindow   = 10 * time.Minute // the time in which one run of a job may back up several clusters
+
+	// minBump is half of the billion revisions by which etcd's guide to disaster recovery bumps a restored cluster. An ordinary
+	// compaction of a busier cluster is not that far ahead.
+	minBump = 500_000_000
 )
 
 func newestFew(files []*backup) []*backup { return files[:min(maxTries, len(files))] }
@@ -118,7 +122,7 @@ func sameLineage(a, b *backup) bool {
 // and the peer URLs, bumps the revision, and marks all earlier ones as compacted.
 func precedesRestore(b, own *backup) bool {
 	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
-	return sameHosts && b.modified.Before(own.modified) && b.facts.Revision < own.facts.Compacted
+	return sameHosts && b.modified.Before(own.modified) && own.facts.Compacted-b.facts.Revision > minBump
 }
 
 func sameFolder(a, b *backup) bool { return path.Dir(a.series) == path.Dir(b.series) }

@@ -105,6 +105,7 @@ func TestABackupFromJustBeforeARestoreIsNotOfADifferentCluster(t *testing.T) {
 		"before the restore":        {time.Minute, url, 7, 0},
 		"on other hosts":            {time.Minute, "https://staging:2380", 7, 1},
 		"written after the restore": {-time.Minute, url, 7, 1},
+		"behind only a compaction":  {time.Minute, url, 999_995_000, 1},
 		"with later revisions":      {time.Minute, url, 1_000_000_007, 1},
 	} {
 		other := aged(c.age, ofCluster("b.db", "m1"))
