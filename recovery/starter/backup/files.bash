@@ -17,7 +17,7 @@ pack_files() {
     ((bytes < 15 << 20)) || die "the settings and the certificates have $(mebibytes "$bytes") MiB, but restore.sh reads only 15: reduce extra_files"
 }
 
-# copy_files also fails if a file changes meanwhile, or only one of its directories. So it is worth another try.
+# tar fails if a file or its directory changes during the copy, so the caller retries.
 copy_files() { tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names"; }
 
 # The API server's flag has the path in its container, and no Secret can be read without that file.

@@ -6,14 +6,16 @@ report_if_empty() {
     local path
     read_record
     read_settings || true # a missing file is what this looks for
-    lacks_files && ! may_run_member || return 0
+    is_empty || return 0
     for path in $mount_points; do
         mountpoint -q "$path" || die "$path is not mounted: mount it, or remove it from the fact mount_points"
     done
     echo "is_empty yes"
 }
 
-# lacks_files follows read_record and read_settings.
+# is_empty follows read_record and read_settings.
+is_empty() { lacks_files && ! may_run_member; }
+
 lacks_files() {
     local files file
     [[ ${record[phase]} != installing ]] || return 0
@@ -28,8 +30,6 @@ lacks_files() {
 # A package may start etcd when it is installed, as Debian's does. That etcd is the only member of its own cluster, at the default
 # peer URL (DefaultInitialAdvertisePeerURLs in server/embed/config.go).
 has_default_database() { read_database "$db" && [[ $db_revision == 1 && $member_urls == http://localhost:2380 ]]; }
-
-runs_default_etcd() { lacks_files && is_database_open && has_default_database; }
 
 # Without certificates, etcd cannot be asked.
 may_run_member() {

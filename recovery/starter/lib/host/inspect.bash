@@ -4,7 +4,7 @@
 # inspect_host [TARGET...]. A host that will join the cluster may have a new address, so its own settings count.
 inspect_host() {
     set +e +o pipefail
-    local program is_default_etcd=''
+    local program is_empty_host=''
     echo "machine $HOSTNAME, at $(hostname -I 2>/dev/null)"
     for program in cksum curl dd df du find grep install mountpoint od sed sha256sum stat sync tr wc xargs; do
         command -v "$program" >/dev/null || problem "$program is missing: install it"
@@ -21,11 +21,9 @@ inspect_host() {
     fi
     check_certificates
     check_disks
-    if runs_default_etcd; then
-        is_default_etcd=yes
-        note "etcd runs with its default settings and without data, as after the installation of a package"
-    fi
+    ! is_empty || is_empty_host=yes
     probe
+    [[ $state != empty ]] || note "etcd runs without your settings, as after the installation of a package"
     check_data_files
     report_other_data
     check_tools

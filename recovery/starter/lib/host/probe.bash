@@ -35,10 +35,7 @@ probe() {
 observe() {
     local result
     state=stopped conflict='' metrics='' other_data=''
-    if [[ $is_default_etcd ]]; then
-        state=empty
-        return 0
-    elif ! find_endpoint; then
+    if ! find_endpoint; then
         state=unknown conflict="Docker does not tell the address of etcd's container"
         return 0
     fi
@@ -56,6 +53,9 @@ observe() {
     esac
     if [[ $result == [25]0[03] ]] && ! is_database_open; then
         other_data=yes conflict="etcd answers at $endpoint, but does not use the data in $data_dir: correct data_dir"
+    fi
+    if [[ $is_empty_host && $state != stopped ]]; then # the etcd that runs is not a member
+        state=empty conflict='' metrics='' other_data=''
     fi
 }
 
