@@ -232,7 +232,7 @@ func TestReadyInANewCloneWithTheResultsOfCI(t *testing.T) {
 	s := newReadyApp(t)
 	s.must(os.Rename("firedrill-runs", "artifact"))
 	s.call("status firedrill-runs artifact", exitHeld)
-	s.call("status firedrill-runs artifcat", exitBroke, "artifcat")
+	s.call("status firedrill-runs absent", exitBroke, "absent")
 }
 
 func TestReadyAgainAfterARepair(t *testing.T) {
