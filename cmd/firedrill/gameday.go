@@ -206,15 +206,15 @@ func (a *app) runGameDay(c *cobra.Command, o *gameDayOptions, args []string) err
 		return a.forecastGameDay(ctx, o, team, documented)
 	}
 
+	if err := gameday.CanListen(ctx, o.listen); err != nil {
+		return fmt.Errorf("--listen %s: %w", o.listen, err)
+	}
 	runner, err := a.newRunner(ctx, &o.drillFlags, jobsToValidate(team, documented))
 	if err != nil {
 		return err
 	}
 	team.Options.KubernetesBin = o.drill.KubernetesBin
 	documented.Options.KubernetesBin = o.drill.KubernetesBin
-	if err := gameday.CanListen(ctx, o.listen); err != nil {
-		return fmt.Errorf("--listen %s: %w", o.listen, err)
-	}
 	g := gamedayrun.GameDay{
 		Runner: runner, Signals: a.signals, NoComparison: o.noComparison || lacksRecovery(documented),
 		Serve: func(e gameday.Exercise) (gamedayrun.Pages, error) { return a.pages(ctx, o.listen, e) },
