@@ -40,6 +40,9 @@ type ReplacementRecord struct {
 	NoContainers bool `json:"no_containers,omitempty"`
 	// MissingFiles has, by host, etcd's configuration files and certificates that an empty machine still lacked at collection.
 	MissingFiles map[string][]string `json:"missing_files,omitempty"`
+	// MissingKubernetesFiles has the same for the keys and settings of Kubernetes, after the loss of every host. It has an entry
+	// for each machine that was examined.
+	MissingKubernetesFiles map[string][]string `json:"missing_kubernetes_files,omitempty"`
 	// Unsaved is set if every host was lost, and neither the backups nor the recovery had etcd's certificates or its settings.
 	Unsaved *UnsavedFiles `json:"unsaved,omitempty"`
 }

@@ -133,9 +133,10 @@ func TestEveryCheckHasAControl(t *testing.T) {
 		onNodes := slices.ContainsFunc(nodeDrills, func(d realDrill) bool { return d.catches == c.Name() })
 		byJob := slices.ContainsFunc(jobDrills, func(d jobDrill) bool { return d.catches == c.Name() })
 		byLostHosts := c == check.NoSplitBrain{}
-		bySetup := c == check.SetupSurvivesReboot{} // see blameCases
-		byLostJob := c == check.BackupJobRemains{}  // see shownCases
-		if onNodes || byJob || byLostJob || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		bySetup := c == check.SetupSurvivesReboot{}         // see blameCases
+		byLostJob := c == check.BackupJobRemains{}          // see shownCases
+		byLostFiles := c == check.KubernetesFilesRestored{} // see totalLossCases
+		if onNodes || byJob || byLostJob || byLostFiles || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

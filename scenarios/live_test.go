@@ -114,7 +114,8 @@ var liveCases = map[string]liveCase{
 	"replacement.none-and-the-survivor-restored": {holds: true, violates: "no-split-brain", shows: "power-on-the-dead"},
 	"replacement.another-peer-port":              {holds: true},
 
-	"total-loss.all-restored": {holds: true},
+	"total-loss.all-restored":                 {holds: true},
+	"total-loss.keys-of-kubernetes-not-saved": {violates: "kubernetes-files-restored"},
 
 	"real.restore-inside-mount-points": {holds: true, shows: "restart-every-host"},
 

@@ -24,6 +24,8 @@ const (
 	jobInBucket  = "-- cluster.yaml --\nbackup-job: {cron: /etc/cron.d/backup, files: [s3://vault/snapshots]}\n"
 	jobOnMembers = "-- cluster.yaml --\nbackup-job: {cron: /etc/cron.d/backup, files: [/srv/backups/snapshots]}\n" +
 		"-- all/etc/default/backup --\nstore() { install -D $1 /srv/backups/$2; }\n-- from-disk.sh --\n#!/bin/bash\netcdutl snapshot status $1\n"
+	withEncryption = "-- all/etc/kubernetes/manifests/kube-apiserver.yaml --\nspec: {containers: [{command: [kube-apiserver, " +
+		"--encryption-provider-config=/srv/at-rest.yaml]}]}\n-- all/etc/kubernetes/audit.log --\na request\n"
 	savesOnlySettings = "-- all/etc/default/backup --\nfiles=(etc/etcd.env)\n"
 )
 
@@ -33,6 +35,8 @@ func totalLossCases() (cases []drillCase) {
 	for _, d := range []realDrill{
 		{name: "all restored", cluster: "tls", added: inBucket, runbook: "recover.sh", flags: onEach},
 		{name: "all restored on kubeadm", cluster: "kubeadm-tls", added: totalLossOnKubeadm + jobInBucket, runbook: "recover.sh", flags: onEach},
+		{name: "keys of Kubernetes not saved", cluster: "tls", added: inBucket + withEncryption, runbook: "recover.sh", flags: onEach + " --strict",
+			catches: "kubernetes-files-restored", detail: "kube-apiserver.yaml and /srv/at-rest.yaml on m1, m2 and m3"},
 		{name: "backups on the members", cluster: "tls", added: totalLossOnSystemd + jobOnMembers, runbook: "from-disk.sh", flags: onEach,
 			catches: "backup-survives", cause: "stored only on db-1, db-2 and db-3"},
 		{name: "certificates not saved", cluster: "tls", added: inBucket + savesOnlySettings, runbook: "recover.sh", flags: onEach,

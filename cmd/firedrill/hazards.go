@@ -17,6 +17,7 @@ func hazardNames() []string {
 		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.NoSplitBrain{}, check.PeerURLKept{}, check.EndpointsComplete{},
 		check.BackupsSpread{}, check.StoppedBeforeRestore{}, check.WipedMembersReplaced{},
 		check.BackupsContinue{}, check.BackupJobRemains{}, check.BumpCoversInterval{}, check.SetupSurvivesReboot{},
+		check.KubernetesFilesRestored{},
 	}, check.OfKubernetes()...)
 
 	names := make([]string, len(hazards))

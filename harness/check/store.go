@@ -24,7 +24,7 @@ func All() []harness.Check {
 		QuotaWasExceeded{},
 		DisksWereFull{}, WALKept{}, ComplicationStruck{}, OutageWithinLimit{}, BackupJobDelivers{}, BackupSurvives{},
 		BackupsSpread{}, StoppedBeforeRestore{}, WipedMembersReplaced{},
-		BackupsContinue{}, BackupJobRemains{}, BumpCoversInterval{}, SetupSurvivesReboot{},
+		BackupsContinue{}, BackupJobRemains{}, BumpCoversInterval{}, SetupSurvivesReboot{}, KubernetesFilesRestored{},
 		ApplicationsWorked{}, ApplicationsWork{}, ApplicationsSurviveReboot{}, SchedulePlayed{},
 	}, OfKubernetes(), OfNodes())
 }

@@ -74,6 +74,9 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	if p.layout != nil && p.layout.Job != nil && p.scenario.Backups.Every > 0 {
 		c.promises = append([]harness.Check{check.BackupJobDelivers{}, check.BackupSurvives{}}, c.promises...)
 	}
+	if p.layout != nil && layout.LosesKubernetesFiles(p.layout) {
+		c.hazards = append(c.hazards, check.KubernetesFilesRestored{})
+	}
 	c.addHazardsOfLuck(p)
 	c.addHazardsOfBackups(p)
 

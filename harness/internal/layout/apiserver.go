@@ -27,6 +27,33 @@ func apiServerFiles(m Member) []File {
 	})
 }
 
+// HasAPIServer reports whether the files of a host start an API server. That makes it a control plane node, however etcd starts.
+func HasAPIServer(m Member) bool { return len(apiServerFiles(m)) > 0 }
+
+// namedByAPIServer returns the host's paths in the settings of its API server, and in the files that these name.
+func namedByAPIServer(m Member) (paths []string) {
+	namedIn := func(f File) (found []string) {
+		for line := range strings.Lines(f.text()) {
+			if !strings.HasPrefix(strings.TrimSpace(line), "#") {
+				found = append(found, absolutePath.FindAllString(line, -1)...)
+			}
+		}
+		return found
+	}
+	for _, start := range apiServerFiles(m) {
+		named := namedIn(start)
+		for _, f := range m.Files {
+			if slices.Contains(named, f.Path) && path.Ext(start.Path) == ".service" { // such as an EnvironmentFile
+				paths = append(paths, namedIn(f)...)
+			}
+		}
+		for _, name := range named {
+			paths = append(paths, mountedFrom(start, name))
+		}
+	}
+	return paths
+}
+
 // EncryptionConfig returns the host's path of the file with which its API server encrypts Secrets, or "".
 func EncryptionConfig(m Member) string {
 	for _, f := range apiServerFiles(m) {

@@ -21,10 +21,9 @@ func (c *Cluster) LostFiles(m Member) []string {
 		return lost
 	}
 
-	lost = append(lost, DummyFiles(m)...)
+	lost = slices.Concat(lost, DummyFiles(m), filesOfKubernetes(m))
 	for _, f := range m.Files {
-		isOfKubernetes := strings.HasPrefix(f.Path, path.Dir(CertificatesDir)+"/") || encryptionConfig.Match(f.Content)
-		if (isOfKubernetes && !f.isProgram()) || slices.Contains(m.CertificateFiles(), f.Path) {
+		if slices.Contains(m.CertificateFiles(), f.Path) {
 			lost = append(lost, f.Path)
 		}
 	}
@@ -32,6 +31,45 @@ func (c *Cluster) LostFiles(m Member) []string {
 		lost = append(lost, f.Path)
 	}
 	return slices.Compact(slices.Sorted(slices.Values(lost)))
+}
+
+// filesOfKubernetes returns the user's files in Kubernetes' directory, and those that an API server reads, except for programs.
+func filesOfKubernetes(m Member) (paths []string) {
+	named := namedByAPIServer(m)
+	for _, f := range m.Files {
+		isOfKubernetes := strings.HasPrefix(f.Path, path.Dir(CertificatesDir)+"/") || encryptionConfig.Match(f.Content) || slices.Contains(named, f.Path)
+		if isOfKubernetes && !f.isProgram() {
+			paths = append(paths, f.Path)
+		}
+	}
+	return paths
+}
+
+// KubernetesFiles returns the keys and settings of Kubernetes that a member loses with every host. It omits etcd's own files, those
+// that kubeadm can issue again, and those without settings: empty files, logs, and kubeadm's copies in tmp.
+func KubernetesFiles(m Member) []string {
+	dummies := slices.DeleteFunc(DummyFiles(m), func(name string) bool { return slices.Contains(kubeadmFiles, name) })
+	ofEtcd := slices.Concat(m.ConfigurationFiles(), m.CertificateFiles())
+	files := slices.DeleteFunc(slices.Concat(filesOfKubernetes(m), dummies), func(name string) bool {
+		isEmpty := slices.ContainsFunc(m.Files, func(f File) bool { return f.Path == name && len(f.Content) == 0 })
+		return isEmpty || slices.Contains(ofEtcd, name) || path.Ext(name) == ".log" || strings.HasPrefix(name, "/etc/kubernetes/tmp/")
+	})
+	slices.Sort(files)
+	return files
+}
+
+// OtherLostFiles returns the user's files among a member's LostFiles that are neither KubernetesFiles nor DecryptionFiles.
+func OtherLostFiles(c *Cluster, m Member) []string {
+	covered := slices.Concat(KubernetesFiles(m), DummyFiles(m))
+	for _, f := range c.DecryptionFiles(m) {
+		covered = append(covered, f.Path)
+	}
+	return slices.DeleteFunc(c.LostFiles(m), func(name string) bool { return slices.Contains(covered, name) })
+}
+
+// LosesKubernetesFiles reports whether only the backups survive, and a member has KubernetesFiles.
+func LosesKubernetesFiles(c *Cluster) bool {
+	return c.OnlyBackupsSurvive() && slices.ContainsFunc(c.Members, func(m Member) bool { return len(KubernetesFiles(m)) > 0 })
 }
 
 // encryptionConfig matches the file with the keys by which an API server encrypts Secrets.

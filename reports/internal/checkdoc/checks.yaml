@@ -245,6 +245,9 @@
     - check: backup-job-remains
       holds-if: All hosts of your own job were lost without a replacement, but another host has its cron file or timer after the recovery, and takes a backup.
       remedy: Run the backup job on every member, or make the runbook install it on a remaining host.
+    - check: kubernetes-files-restored
+      holds-if: After the loss of every host, each new machine has the keys and settings of Kubernetes that the lost host had.
+      remedy: Make the backup job save `/etc/kubernetes` and the files that the API server's flags name, and make the runbook install them.
     - check: bump-covers-interval
       holds-if: A revision bump exceeds the drill's write rate times the backup interval. That is your job's schedule, or else one hour. A restore without a bump is left to `revisions-unique`.
       remedy: Raise `--bump-revision` above your write rate times the age of your oldest backup, for example to 1000000000.

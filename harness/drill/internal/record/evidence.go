@@ -334,6 +334,15 @@ func (r *Recorder) SetMissingFiles(files map[string][]string, unsaved *harness.U
 	})
 }
 
+// SetMissingKubernetesFiles records, by host, the files of Kubernetes that empty replacements still lack.
+func (r *Recorder) SetMissingKubernetesFiles(files map[string][]string) {
+	r.update(func(ev *harness.Evidence) {
+		replacement := *ev.Replacement
+		replacement.MissingKubernetesFiles = files
+		ev.Replacement = &replacement
+	})
+}
+
 // SetSchedule records how the drill's schedule was played.
 func (r *Recorder) SetSchedule(s harness.ScheduleRecord) {
 	r.update(func(ev *harness.Evidence) { ev.Schedule = &s })

@@ -29,6 +29,8 @@ var hazardSubjects = map[string]string{
 	"bump-covers-interval":   "the revision bump is too small for a real backup",
 	"stopped-before-restore": "the restore does not stop etcd",
 	"wiped-members-replaced": "a wiped member has lost its Raft voting state",
+
+	"kubernetes-files-restored": "keys or settings of Kubernetes are lost",
 }
 
 // hazardRemedy returns the first sentence of a check's remedy as a clause, or "" if the check has none.

@@ -14,6 +14,7 @@ import (
 // luckHazards are the hazards with which a recovery holds only by luck, so the headline names them.
 var luckHazards = []string{
 	"backups-spread", "stopped-before-restore", "wiped-members-replaced", "backups-continue", "backup-job-remains", "bump-covers-interval",
+	"kubernetes-files-restored",
 }
 
 // caveatsOf returns the sentences that qualify a passed result, each after a space.

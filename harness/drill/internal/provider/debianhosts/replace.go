@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -89,20 +90,45 @@ func (p *Provider) recordMissingFiles(ctx context.Context, hosts []harness.Host)
 		return
 	}
 
-	const listMissing = `for file; do [ -e "$file" ] || echo "$file"; done`
-	missing := map[string][]string{}
+	ofEtcd, ofKubernetes := map[string][]string{}, map[string][]string{}
 	for _, h := range hosts {
 		if !p.layout.ComesBackEmpty(h.Name()) {
 			continue
 		}
 		m := p.layoutOf(h.Name())
-		var listed strings.Builder
-		argv := slices.Concat([]string{"/bin/sh", "-c", listMissing, "sh"}, m.ConfigurationFiles(), m.CertificateFiles())
-		if _, err := h.Exec(ctx, argv, harness.Streams{Out: &listed}); err == nil && listed.Len() > 0 { // the host may be off
-			missing[h.Name()] = strings.Split(strings.TrimSpace(listed.String()), "\n")
+		needed := slices.Concat(m.ConfigurationFiles(), m.CertificateFiles())
+		missing, err := missingOn(ctx, h, slices.Concat(needed, p.layout.LostFiles(m)))
+		if err != nil {
+			continue // the host may be off
+		}
+		among := func(files []string) []string {
+			return slices.DeleteFunc(slices.Clone(files), func(file string) bool { return !slices.Contains(missing, file) })
+		}
+		if files := among(needed); len(files) > 0 {
+			ofEtcd[h.Name()] = files
+		}
+		if p.layout.OnlyBackupsSurvive() {
+			ofKubernetes[h.Name()] = among(layout.KubernetesFiles(m))
+			p.noteMissingFiles(h.Name(), among(layout.OtherLostFiles(p.layout, m)))
 		}
 	}
-	p.site.Recorder.SetMissingFiles(missing, p.unsavedFiles(ctx, hosts, missing))
+	p.site.Recorder.SetMissingFiles(ofEtcd, p.unsavedFiles(ctx, hosts, ofEtcd))
+	p.site.Recorder.SetMissingKubernetesFiles(ofKubernetes)
+}
+
+// missingOn returns those of the files that a host lacks.
+func missingOn(ctx context.Context, h harness.Host, files []string) ([]string, error) {
+	const listMissing = `for file; do [ -e "$file" ] || echo "$file"; done`
+	var listed strings.Builder
+	_, err := h.Exec(ctx, append([]string{"/bin/sh", "-c", listMissing, "sh"}, files...), harness.Streams{Out: &listed})
+	return strings.Split(listed.String(), "\n"), err
+}
+
+// noteMissingFiles names the lost files that a completed recovery has not restored, and that no check covers.
+func (p *Provider) noteMissingFiles(host string, files []string) {
+	if len(files) > 0 && p.site.Recorder.Evidence().Procedure.Completed {
+		p.site.Recorder.AddNote(host, "", "The recovery did not restore "+words.And(files)+".")
+	}
 }
 
 // bootReplacements starts etcd on the replacements, if they are to be booted. This comes last before the recovery, because an empty
