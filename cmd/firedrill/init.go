@@ -196,6 +196,9 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 
 	if draft.StarterJob != nil {
 		a.sayHowToInstall(draft, job)
+		if note := draft.StarterJob.UnsavedKeys; note != "" {
+			a.console.Say("%s", note)
+		}
 	}
 
 	if hasRealServers && len(draft.Runbooks) > 0 {

@@ -89,6 +89,7 @@ func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
 		draft.StarterJob = &planfile.StarterJob{
 			Settings:       set.BackupSettings(),
 			InstallCommand: set.InstallCommands(path.Dir(planfile.BackupSettings), draft.Cluster),
+			UnsavedKeys:    set.UnsavedKeys(),
 		}
 	}
 	return nil

@@ -33,6 +33,33 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	p.same("its victims", last.Victims, "[all]")
 }
 
+func TestInitSaysThatTheKeysOfOtherHostsAreNotSaved(t *testing.T) {
+	const manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+	for host, want := range map[string]string{
+		"cp1": "does not save the keys of the API servers on cp1",
+		"":    "If Kubernetes has API servers on other hosts",
+		"m1":  "",
+	} {
+		t.Run(host, func(t *testing.T) {
+			p := newPlanApp(t)
+			p.call("cluster new ours/nodes", exitHeld)
+			writeInput(t, "ours/nodes/cluster.yaml", "")
+			if host == "cp1" {
+				writeInput(t, "ours/nodes/cluster.yaml", "hosts: {cp1: {etcd: false}}\n")
+			}
+			if host != "" {
+				writeInput(t, "ours/nodes/"+host+manifest, "kind: Pod\nspec: {containers: [{name: api, command: [kube-apiserver]}]}\n")
+			}
+			p.call("init ours --cluster ours/nodes", exitHeld)
+			for _, text := range []string{p.stderr.String(), fileText(t, "ours/runbooks/README.md")} {
+				if !strings.Contains(text, want) || (want == "" && strings.Contains(text, "API servers")) {
+					t.Errorf("got %s\nwant the warning %q", text, want)
+				}
+			}
+		})
+	}
+}
+
 func TestAnOldEtcdGetsTheBackupJob(t *testing.T) {
 	for version, scripts := range map[string]string{
 		"3.4.23": "free-quota.sh install-backup.sh replace-member.sh",

@@ -52,5 +52,6 @@ source "$library/host/probe.bash"
 source "$library/host/settings.bash"
 source "$library/host/tools.bash"
 source "$library/host/docker.bash"
+source "$library/host/apiserver.bash"
 
 if [[ $# == 2 && $1 == --test ]]; then test_job "$2"; else main "$@"; fi

@@ -6,7 +6,7 @@ pack_files() {
     read_settings || true # keeps a missing optional file from ending the search
     IFS=: read -ra required_files <<<"$tls_files"
     required_files+=("${config_files[@]}" "${extra_files[@]}")
-    [[ $supervisor != kubelet ]] || require_encryption_config
+    find_control_plane_files
 
     list_files | sort -u | while IFS='' read -r file; do
         [[ ! -f $file ]] || list_with_parents "$file"
@@ -20,11 +20,35 @@ pack_files() {
 # tar fails if a file or its directory changes during the copy, so the caller retries.
 copy_files() { tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names"; }
 
-# The API server's flag has the path in its container, and no Secret can be read without that file.
+# find_control_plane_files sets is_control_plane, and control_plane_files to the files with the flags of its programs.
+find_control_plane_files() {
+    is_control_plane='' control_plane_files=()
+    find_api_server || [[ $supervisor == kubelet ]] || return 0
+    is_control_plane=yes
+    case $api_supervisor in
+        kubelet) control_plane_files=("${api_files[@]}") ;;
+        systemd) mapfile -t control_plane_files < <(list_unit_files "${api_files[@]}") ;;
+    esac
+    require_encryption_config
+}
+
+# list_unit_files UNIT-FILE... prints the files of units, and the links that enable them.
+list_unit_files() {
+    local file unit settings_files=() unit_groups
+    for file; do
+        unit=${file##*/}
+        settings_files+=("$file" /etc/systemd/system/*.wants/"$unit")
+        read_unit || true
+    done
+    printf '%s\n' "${settings_files[@]}"
+}
+
+# The API server's flag may have the path in its container, and no Secret can be read without that file.
 require_encryption_config() {
-    local config effective paths path found=()
-    config=$(grep -Ehsv '^\s*#' "${manifest%/*}"/kube-apiserver*) || return 0
+    local config effective paths path found=() supervisor=$api_supervisor last_setting_wins=yes
+    config=$(grep -Ehsv '^\s*#' "${control_plane_files[@]}" /dev/null) || true
     find_effective '--encryption-provider-config=' || return 0
+    [[ $effective == /* ]] || return 0
     find_paths_on_host "$effective"
     for path in "${paths[@]}"; do
         [[ ! -f $path ]] || found+=("$path")
@@ -54,9 +78,10 @@ list_files() {
     done
     list_named_files "${settings_files[@]}"
 
-    [[ $supervisor == kubelet ]] || return 0
+    [[ $is_control_plane ]] || return 0
     list_small_files /etc/kubernetes ! -path '/etc/kubernetes/tmp/*'
-    list_named_files "${manifest%/*}"/* # such as an audit policy
+    printf '%s\n' "${control_plane_files[@]}"
+    list_named_files "${control_plane_files[@]}" ${manifest:+"${manifest%/*}"/*} # such as an audit policy
     printf '%s\n' /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env,pki/*} /etc/{default,sysconfig}/kubelet \
         /etc/systemd/system/kubelet.service.d/*.conf
 }

@@ -49,6 +49,7 @@ host_library() {
     cat "$library/host/tools.bash"
     cat "$library/host/service.bash"
     cat "$library/host/kubelet.bash"
+    cat "$library/host/apiserver.bash"
     cat "$library/host/docker.bash"
     cat "$library/host/data.bash"
     cat "$library/host/archive.bash"

@@ -13,6 +13,7 @@ stop_members() {
     unfinished="The recovery is unfinished: $(started_service "${1%% *}") may be stopped on $1, and etcd cannot start there."
     step "$1" block_start "${@:2}"
     step "$1" stop_etcd
+    [[ -z ${seen[${1%% *},stopped_api_server]:-} ]] || unfinished+=" The API server is stopped too, until the script has started etcd."
     summarize
 }
 

@@ -152,7 +152,7 @@ confirm_new_cluster() {
     done
     ((${#unknown_members[@]} == 0)) || warn "Continue only if the members at ${unknown_members[*]} are fenced, so that they cannot return."
     say "Check that these are the right machines, and that etcd has no other members."
-    has_hook stop_clients || say "First stop the clients that old data can mislead, such as Patroni, or a kube-apiserver that kubeadm does not run here."
+    has_hook stop_clients || say "First stop the clients that old data can mislead, such as Patroni, or a kube-apiserver on another host."
     confirm "$1"
 
     ((${#written[@]} == 0)) || confirm "Stop the cluster that serves on ${written[*]}, and lose its writes?" stop

@@ -19,6 +19,7 @@ const Installer = "install-backup.sh"
 type StarterJob struct {
 	Settings       string // the content of BackupSettings
 	InstallCommand string
+	UnsavedKeys    string // a warning about API servers on other hosts, or ""
 }
 
 // CheckBackupFilesAbsent returns an error if a file is in the way of the starter job's settings or its installer.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 const backupFactsHeader = "# What backup.sh knows about this node. Put your own values below the generated ones, and install the job again.\n"
@@ -98,6 +99,25 @@ func (*Set) InstallCommands(scriptDir, clusterDir string) string {
 		script = "./" + script
 	}
 	return quote(script) + " " + quote(clusterDir)
+}
+
+// UnsavedKeys returns a warning if Kubernetes may have API servers on hosts without the job, or "".
+func (set *Set) UnsavedKeys() string {
+	const advice = "Back up /etc/kubernetes there too, because a snapshot's Secrets and tokens need those keys."
+	cluster := set.shared.cluster
+	var hosts []string
+	for _, m := range cluster.Others {
+		if layout.HasAPIServer(m) {
+			hosts = append(hosts, m.Hostname)
+		}
+	}
+	switch {
+	case len(hosts) > 0:
+		return "The backup job does not save the keys of the API servers on " + words.And(hosts) + ". " + advice
+	case !slices.ContainsFunc(cluster.Members, layout.HasAPIServer):
+		return "If Kubernetes has API servers on other hosts, the backup job does not save their keys. " + advice
+	}
+	return ""
 }
 
 // BackupLocations returns where cluster.yaml says that the user's own backups are, or nil.

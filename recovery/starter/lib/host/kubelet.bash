@@ -1,4 +1,4 @@
-# etcd as kubeadm's static Pod.
+# etcd or the control plane as static Pods.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_kubelet() {
@@ -22,11 +22,12 @@ check_kubelet() {
 # The control plane caches etcd's data, so a restore stops it too.
 stop_kubelet() {
     systemctl stop kubelet
-    if ! crictl ps &>/dev/null; then
+    if ! command -v crictl >/dev/null || ! crictl ps &>/dev/null; then
         signal_pods
         return
     fi
     [[ -z $restores_data ]] || system_containers '^kube-(apiserver|controller-manager|scheduler)$' | xargs -r crictl stop
+    [[ $supervisor == kubelet ]] || return 0
     system_containers '^etcd$' | xargs -r crictl stop --timeout 60 || [[ -z $(system_containers '^etcd$') ]]
 }
 
@@ -40,7 +41,7 @@ signal_pods() {
         IFS='' read -rd '' program 2>/dev/null <"$process/cmdline" || continue
         case ${program##*/} in
             kube-apiserver | kube-controller-manager | kube-scheduler) [[ -z $restores_data ]] || kill -KILL "${process#/proc/}" || true ;;
-            etcd) ! is_our_etcd "$process" || pids+=("${process#/proc/}") ;;
+            etcd) [[ $supervisor != kubelet ]] || ! is_our_etcd "$process" || pids+=("${process#/proc/}") ;;
         esac
     done
     for pid in "${pids[@]}"; do

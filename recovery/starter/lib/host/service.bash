@@ -15,6 +15,7 @@ block_start() {
 
 # stop_etcd reports the final revision.
 stop_etcd() {
+    [[ -z $restores_data ]] || stop_api_server
     "stop_$supervisor" >/dev/null
     require_closed_database
     echo "state stopped"
@@ -31,6 +32,7 @@ start_etcd() {
     rm -f "$data_dir/proxy"
     sync "$data_dir"
     "start_$supervisor" >/dev/null
+    [[ $1 != starting ]] || start_api_server
 }
 
 show_log() { "log_of_$supervisor" 2>&1; }
