@@ -85,7 +85,8 @@ func mountedFrom(manifest File, inside string) string {
 			dir := strings.TrimSuffix(mount.MountPath, "/")
 			for _, v := range pod.Spec.Volumes {
 				if v.Name == mount.Name && v.HostPath.Path != "" && len(dir) > len(longest) && strings.HasPrefix(inside+"/", dir+"/") {
-					onHost, longest = path.Join(v.HostPath.Path, inside[len(dir):]), dir
+					onHost = path.Join(v.HostPath.Path, inside[len(dir):])
+					longest = dir
 				}
 			}
 		}

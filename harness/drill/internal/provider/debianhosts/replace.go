@@ -90,7 +90,8 @@ func (p *Provider) recordMissingFiles(ctx context.Context, hosts []harness.Host)
 		return
 	}
 
-	ofEtcd, ofKubernetes := map[string][]string{}, map[string][]string{}
+	ofEtcd := map[string][]string{}
+	ofKubernetes := map[string][]string{}
 	for _, h := range hosts {
 		if !p.layout.ComesBackEmpty(h.Name()) {
 			continue
