@@ -39,7 +39,11 @@ func TestRealHostsOfKubeadmRecoverFromTheStarterBackupInS3(t *testing.T) {
 
 func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
+	archive, _ := releasedBackup(t)
 	kept := useSSHOfKeptDrill(t, totalLossDrill(t, "testdata/starters/cluster", "--keep"))
+	if err := os.CopyFS("released", os.DirFS(filepath.Dir(archive))); err != nil {
+		t.Fatal(err)
+	}
 	wantOutput(t, `(?m)^HELD `, []string{"check", "firedrill-runs/latest"})
 	outputOf := func(t *testing.T, command *exec.Cmd) string {
 		t.Helper()
@@ -59,26 +63,28 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	})
 
 	upload := kept.asOperator("tar -xC /tmp")
-	upload.Stdin = strings.NewReader(outputOf(t, exec.Command("tar", "-c", "cluster", "-C", "runbooks", "install-backup.sh")))
-	outputOf(t, upload) // a drill gets neither
+	upload.Stdin = strings.NewReader(outputOf(t, exec.Command("tar", "-c", "cluster", "released")))
+	outputOf(t, upload)
 
-	for _, name := range []string{"install", "job", "check", "restore", "practice"} {
+	for _, name := range []string{"install", "job", "check", "released", "restore", "practice"} {
 		t.Run(name, func(t *testing.T) { outputOf(t, kept.asOperator("timeout 10m bash backup/"+name+".sh")) })
 	}
 
-	writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
 	t.Run("diff", func(t *testing.T) {
 		const hosts = "ops@m1 ops@m2 ops@m3"
-		writeInput(t, "runbooks/backup.conf", outputOf(t, kept.asOperator("ssh root@m1 cat /etc/etcd-backup.conf")))
+		writeInput(t, "runbooks/backup.conf", outputOf(t, kept.asOperator("cp -r . /tmp/ours && ssh root@m1 cat /etc/etcd-backup.conf | tee /tmp/ours/backup.conf")))
 		retryAsRoot(t, "m1", "systemctl disable --now etcd-backup.timer; rm -r /opt/etcd-backup /etc/etcd-backup.conf /etc/systemd/system/etcd-backup.*")
 		wantClusterDiff(t, exitViolated, hosts, "m1: the backup job etcd-backup.timer is missing")
 
-		outputOf(t, exec.Command("runbooks/install-backup.sh", "--age-identity", "key.txt", "./cluster", "m1"))
+		outputOf(t, kept.asOperator("/tmp/ours/install-backup.sh /tmp/cluster m1"))
 		retryAsRoot(t, "m1", "echo AWS_PROFILE=ours >/etc/etcd-backup.env")
 		wantClusterDiff(t, exitHeld, "--update --prefer nodes "+hosts, "UPDATED")
 		if copied, _ := filepath.Glob("cluster/*/etc/etcd-backup.*"); copied != nil { // the pattern is valid
 			t.Errorf("got %v, want the job's settings to stay on the nodes", copied)
 		}
+
+		writeInput(t, "runbooks/backup.conf", fileText(t, "runbooks/backup.conf")+"public_keys=age1other\n")
+		wantClusterDiff(t, exitViolated, hosts, "/etc/etcd-backup.conf differs from runbooks/backup.conf in public_keys")
 	})
 
 	t.Run("import", func(t *testing.T) {
@@ -94,6 +100,7 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	})
 
 	t.Run("rehearse", func(t *testing.T) {
+		writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
 		writeInput(t, "backups/etcd.tar.age", outputOf(t, kept.asOperator("cat /tmp/store/*-m1.tar.age")))
 		wantOutput(t, `(?m)^HELD `, []string{"rehearse", "backups", "--age-identity", "key.txt", "--runtime", "process", "--strict"})
 	})

@@ -1,9 +1,8 @@
 #!/bin/bash
-# install-backup.sh replaces no working job by a broken one. The test has put it and the cluster's directory into /tmp.
+# install-backup.sh replaces no working job by a broken one. The test has put the cluster's directory into /tmp.
 . ./lib.sh
 
-dir=$(dirname "$(copied restore.sh)")
-cp /tmp/install-backup.sh "$dir/"
+dir=$(dirname "$(copied install-backup.sh)")
 public_key=$(age-keygen -y ~/etcd-backup.key)
 
 # install STATUS SETTINGS [OPTION...]
