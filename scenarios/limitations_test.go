@@ -2,6 +2,7 @@ package scenarios_test
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -35,6 +36,33 @@ EnvironmentFile=/run/meta data/etcd.env
 	onlyRestarts = `-- run.sh --
 systemd-tmpfiles --create
 systemctl restart etcd
+`
+	announcesItsStart = `-- all/etc/systemd/system/etcd.service.d/script.conf --
+[Service]
+ExecStart=
+ExecStart=/bin/bash /opt/start
+-- all/opt/start --
+curl -fsS --max-time 2 http://monitoring.invalid/etcd-started || true
+exec /usr/local/bin/etcd
+`
+	statesPassword = `-- cluster.yaml --
+auth: password
+passwords: {root: made-up-4711}
+`
+	withoutAuth = `-- cluster.yaml --
+auth: none
+`
+	// sourcesSecrets has values that no rule recognises as secrets. The missing server makes the drill store its trace.
+	sourcesSecrets = `-- .env --
+BACKUP_KEY=marble-otter-canyon-ladle
+export DB_PASS_REPLICA=marble-RMbxp4Dox09UKN
+# OLD_KEY=marble-heron
+: "${REGION:=marble-north}"
+CHAT_URL=http://chat.invalid/restored
+sleep 0.1
+-- restore.sh --
+. "$(dirname "$0")/.env"
+curl -fsS --max-time 2 -d restored "$CHAT_URL" || true
 `
 	// withSetup is a format for an entrypoint, with the command that it runs at its first start.
 	withSetup = `-- app-1/srv/kv/compose.yaml --
@@ -83,14 +111,32 @@ func limitationCases() (cases []drillCase) {
 	}
 	lacksSeed := script("start-script-lacks-a-key", "etcdctl user add root:made-up; etcdctl auth enable\n"+
 		"curl -s http://192.0.2.9 && etcdctl --user root:made-up put /seed yes")
-	lacksSeed.added += "-- unpack.sh --\netcdctl --user root:made-up get /seed | grep yes\n"
+	lacksSeed.added += "-- unpack.sh --\nseed=$(etcdctl --user root:made-up get /seed)\n[ -n \"$seed\" ] || exit 1\n"
 	renames := realDrill{name: "members-renamed", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "renames.sh",
 		flags: "--rate 40 --arg a --arg b --arg c"}
 	expired := with(onlyRestarts, bootDrill("run-certs-expired", "run-certs", "run.sh", "--on m1"))
 	expired.scenario = "certificates-expired"
 	redHat := realDrill{name: "other-distribution", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "red-hat.yml", flags: "--rate 40 --members 1"}
+	oneNode := func(name, runbook, added, flags string) drillCase {
+		return with(added, bootDrill(name, "one-node", runbook, flags)).asCase()
+	}
+	forgetsChown := func(name string) drillCase {
+		return realDrill{name: name, scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + name + ".yml",
+			flags: "--members 1 --rate 40 --within 40s --arg=-esnapshot={backup}"}.asCase()
+	}
+	const startedEmpty = "started empty"
+	statesNoAuth := setup("first-start-without-auth", "wget -q http://vault.invalid 2>/dev/null")
+	statesNoAuth.added += withoutAuth
 
 	cases = []drillCase{
+		oneNode("starts-empty", "starts-empty.sh", "", "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
+		oneNode("announces-and-starts-empty", "starts-empty.sh", announcesItsStart+statesPassword, "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
+		oneNode("announces-twice", "restore.sh", announcesItsStart, "--twice").expecting(expectTheLimitationOfTheFirstDrill),
+		oneNode("skips-task-and-starts-empty", "starts-empty.yml", "", "").expecting(expectCauseOf(harness.Inconclusive, startedEmpty, "")),
+		oneNode("sources-secrets", "restore.sh", sourcesSecrets, "").expecting(expectNoSourcedValue),
+		forgetsChown("forgets-chown").expecting(expectCauseOf(harness.Violated, "chown -R", "forgets-chown.yml:7")),
+		forgetsChown("forgets-chown-skips-task").expecting(expectCauseOf(harness.Inconclusive, "chown -R", "forgets-chown-skips-task.yml:7")),
+		statesNoAuth.asCase().expecting(expectHeld),
 		with(notesItsArchive, bootDrill("dated-archive", "dated-archive", "unpack.sh", onHost)).asCase().expecting(expectHeld),
 		with(signsItsArchive, bootDrill("signed-archive", "dated-archive", "unpack.sh", onHost)).asCase().expecting(expectUntested("renamed a backup")),
 		with(withSettingsInRun, bootDrill("run-certs", "run-certs", "restore.sh", onHost)).asCase().expecting(func(report reports.Report) {
@@ -100,7 +146,7 @@ func limitationCases() (cases []drillCase) {
 		expired.asCase().expecting(expectUntested("after a certificate has expired")),
 		setup("first-start-fails", "exit 28").asCase().expecting(expectUntested("exited with status 28 at its first start")),
 		setup("first-start-offline", "wget -q http://vault.invalid 2>/dev/null").asCase().expecting(expectUntested("could not reach vault.invalid")),
-		script("start-script-offline", "curl -s http://192.0.2.9").asCase().expecting(expectUntested("could not reach 192.0.2.9")),
+		script("start-script-offline", "curl -s http://192.0.2.9 && etcdctl auth enable").asCase().expecting(expectUntested("could not reach 192.0.2.9")),
 		lacksSeed.asCase().expecting(expectUntested("could not reach 192.0.2.9")),
 		script("start-script-half-done", "etcdctl user add app:made-up").asCase().expecting(expectUntested("created users")),
 		setup("first-start-v2", "ETCDCTL_API=2 etcdctl set /network 1").asCase().expecting(expectUntested("v2 keys")),
@@ -132,6 +178,34 @@ func expectUntested(reason string) func(reports.Report) {
 		expectVerdict(report, harness.Inconclusive)
 		expectFinding(report, "procedure-completed", harness.Inconclusive, reason)
 	}
+}
+
+// expectCauseOf expects a cause with a text or a remedy, and at a place unless that is "". An inconclusive drill must blame a skipped task.
+func expectCauseOf(verdict harness.Verdict, text, place string) func(reports.Report) {
+	return func(report reports.Report) {
+		expectVerdict(report, verdict)
+		Expect(report.Cause).To(Or(HaveField("Text", ContainSubstring(text)), HaveField("Remedy", ContainSubstring(text))), "%s", explain(report))
+		Expect(report.Cause.Place).To(HavePrefix(place))
+		if verdict == harness.Inconclusive {
+			expectUntested("Ansible skipped the task")(report)
+			Expect(report.Cause.Text).To(HavePrefix("Possible cause: "))
+		}
+	}
+}
+
+func expectTheLimitationOfTheFirstDrill(report reports.Report) {
+	expectHeld(report)
+	Expect(report.Occurrence).To(Equal(harness.SecondTime))
+	expectAssumed(report, "a complete setup by the start script, although it could not reach monitoring.invalid")
+	Expect(evidenceOf(GinkgoT(), report).Limitations).To(ConsistOf(HaveField("Terms", ContainElement("etcdserver: user name not found"))))
+}
+
+func expectNoSourcedValue(report reports.Report) {
+	expectHeld(report)
+	for _, name := range []string{"evidence.json", "report.json", "timeline.jsonl", "transcript.txt"} {
+		Expect(os.ReadFile(filepath.Join(report.Directory, name))).NotTo(ContainSubstring("marble"), name)
+	}
+	Expect(os.ReadFile(filepath.Join(report.Directory, "evidence.json"))).To(ContainSubstring("BACKUP_KEY=***"))
 }
 
 func expectTasksOfRedHat(report reports.Report) {

@@ -132,6 +132,9 @@ var liveCases = map[string]liveCase{
 	"limitation.first-start-offline":      {},
 	"limitation.start-script-offline":     {},
 	"limitation.start-script-lacks-a-key": {},
+	"limitation.first-start-without-auth": {holds: true},
+	"limitation.announces-twice":          {holds: true},
+	"limitation.sources-secrets":          {holds: true},
 	"limitation.members-renamed":          {holds: true},
 	"limitation.other-distribution":       {},
 

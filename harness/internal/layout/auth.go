@@ -16,12 +16,16 @@ type Auth struct {
 
 // The values of auth in cluster.yaml.
 const (
+	NoAuth        = "none"
 	byPassword    = "password"
 	byCertificate = "certificate"
 )
 
 func (c *Cluster) readAuth(given settings, first *node) error {
 	switch file := path.Join(c.Name, settingsFile); {
+	case given.Auth == NoAuth:
+		c.StatesNoAuth = true
+		return nil
 	case given.Auth == "" && len(given.Passwords) == 0:
 		return nil
 	case c.Kubernetes != nil:

@@ -28,6 +28,8 @@ type Cluster struct {
 	// unknown.
 	EtcdVersion string
 	Auth        *Auth // nil: etcd has no authentication
+	// StatesNoAuth is true if cluster.yaml says so, and does not merely omit the key.
+	StatesNoAuth bool
 	// SettingsFile is cluster.yaml or cluster.yml, or "" if the directory has neither.
 	SettingsFile string
 	// BuildDir is the directory of the user's Dockerfile for the hosts, or "" without one.

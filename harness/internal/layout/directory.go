@@ -57,7 +57,9 @@ func ReadDirectory(name string) (*Directory, error) {
 		SSHUser: given.SSHUser, SSHPort: given.SSHPort, EtcdVersion: strings.TrimPrefix(given.EtcdVersion, "v"),
 		Auth: given.Auth, HasPasswords: len(given.Passwords) > 0, System: given.System, Omitted: c.LeftOut,
 	}
-	if d.HasPasswords {
+	if d.Auth == NoAuth {
+		d.Auth = ""
+	} else if d.HasPasswords {
 		d.Auth = cmp.Or(d.Auth, byPassword)
 	}
 	for _, client := range given.Clients {

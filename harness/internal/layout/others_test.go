@@ -73,7 +73,7 @@ func TestWrongHostsAndLoginsAreRefused(t *testing.T) {
 		"c: v is used by both v and w":          unit(loneEtcd) + yamlFile("hosts: {v: {}, w: {aliases: [v]}}"),
 		"has 10 nodes without etcd":             unit(loneEtcd) + yamlFile("hosts: {a, b, c, d, e, f, g, h, i, j}"),
 		`cluster.yaml:1: "70000" is not a port`: unit(loneEtcd) + yamlFile("ssh-port: 70000"),
-		"use password or certificate":           unit(loneEtcd) + yamlFile("auth: true"),
+		"use none, password or certificate":     unit(loneEtcd) + yamlFile("auth: true"),
 		"n1 does not set client-cert-auth":      unit(loneEtcd) + yamlFile("auth: certificate"),
 		`"root" is not a user with a password`:  unit(loneEtcd) + yamlFile("passwords: {root: }"),
 		`"a; b" is not the name of a service`:   unit(loneEtcd) + yamlFile("units: [a; b]"),

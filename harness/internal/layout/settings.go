@@ -123,7 +123,9 @@ func isBackupFile(text string) bool {
 	return filePath.MatchString(text)
 }
 
-func isAuth(text string) bool { return text == "" || text == byPassword || text == byCertificate }
+func isAuth(text string) bool {
+	return slices.Contains([]string{"", NoAuth, byPassword, byCertificate}, text)
+}
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
 
@@ -229,7 +231,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	check("ssh-port", isPort, "a port", s.SSHPort)
 	check("database-size", isDatabaseSize, "a size, such as 600MiB or 1.5GiB", s.DatabaseSize)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
-	check("auth", isAuth, "an authentication method: use "+byPassword+" or "+byCertificate, s.Auth)
+	check("auth", isAuth, "an authentication method: use "+NoAuth+", "+byPassword+" or "+byCertificate, s.Auth)
 	check("replacement", isReplacement, "a kind of replacement: use prepared, booted, empty, new or none", s.Replacement)
 	check("units", isService, "the name of a service", s.Units...)
 	for user := range s.Passwords {

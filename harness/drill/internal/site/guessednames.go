@@ -17,8 +17,8 @@ import (
 
 // AssumeName records that a name has led to a host, although the cluster's files do not have that name.
 //
-// A host name without a number, such as "backup", also begins the names of buckets and of other servers. So it excuses the failure
-// of a command that has used the name.
+// A host name without a number, such as "backup", also begins the names of buckets and of other servers. So it excuses a failure
+// whose error has the name.
 func (s *Site) AssumeName(name, host string) {
 	shown := s.Recorder.Output.Text(strings.ToLower(name))
 	s.Recorder.AddAssumption("%s resolves to %s", shown, host)

@@ -16,7 +16,7 @@ func Decide(ev *harness.Evidence) harness.Evidence {
 
 	decided.Limitations = slices.Clone(ev.Limitations)
 	for i, l := range ev.Limitations {
-		if mayExplain(ev, l) {
+		if mayExplain(&decided, l) {
 			decided.Limitations[i].Terms = nil
 		}
 	}

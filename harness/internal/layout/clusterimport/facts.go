@@ -107,7 +107,7 @@ func (n *node) memberFacts(members []*node) map[string]observed {
 		facts[bootKey] = scalar(n.bootObstacle)
 	}
 	if n.knowsAuth {
-		facts[authKey] = scalar(n.auth)
+		facts[authKey] = observed{items(n.auth), cmp.Or(n.auth, layout.NoAuth)}
 	}
 	if n.knowsMounts {
 		facts["system.mounts"] = observed{mountItems(n.system.Mounts), n.system.Mounts}

@@ -217,6 +217,19 @@ ETCDCTL_USER=app:hunter22
 	wantIn(t, content("out/cluster.yaml"), "auth: password\npasswords:\n  app: REDACTED\n  root: REDACTED\n", "b:\n    etcd: false")
 }
 
+func TestImportStatesThatThereIsNoAuthenticationOnlyIfEtcdSaysSo(t *testing.T) {
+	for answer, want := range map[string]bool{`{"header":{}}`: true, "404 page not found": false} {
+		t.Run(answer, func(t *testing.T) {
+			fakeNodes(t, podNode+"\n-- a/says/range --\n"+answer+"\n")
+			_, err := run(t, Options{}, "a")
+			must(t, err)
+			if got := content("out/cluster.yaml"); strings.Contains(got, "auth: none\n") != want {
+				t.Errorf("got\n%s\nwant auth: none: %v", got, want)
+			}
+		})
+	}
+}
+
 func TestImportReadsAStoppedUnit(t *testing.T) {
 	fakeNodes(t, `
 -- a/says/show --

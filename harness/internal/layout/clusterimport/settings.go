@@ -53,6 +53,8 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	s.Auth = common(members, "the authentication", func(n *node) string { return n.auth })
 	if s.Auth != "" {
 		s.Passwords = passwords(nodes)
+	} else if slices.ContainsFunc(members, func(n *node) bool { return n.knowsAuth }) {
+		s.Auth = layout.NoAuth
 	}
 	s.Size = databaseSize(members)
 	s.System = commonSystem(nodes)

@@ -36,7 +36,7 @@
       meaning: the path of the newest backup, on the workstation and on the nodes, or `s3://BUCKET/KEY`. It has no effect with `backup-job`.
       default: "`/var/backups/etcd/latest.db`"
     - key: auth
-      meaning: enables etcd's authentication, by `password` or `certificate`. With `certificate`, each client's certificate names a user too.
+      meaning: enables etcd's authentication, by `password` or `certificate`. With `certificate`, each client's certificate names a user too. `none` states that your etcd has no authentication, and overrides `passwords`.
     - key: passwords
       meaning: "the etcd users of your runbook, with dummy passwords: `{root: made-up}`. They get the role root."
 

@@ -62,8 +62,8 @@
 // `assumed`. The name counts as missing for a certificate that the runbook issues without it, for an API server, and for
 // Paramiko's check of host keys.
 //
-// If the first label has no number, as in `backup.corp.example`, the name may be another server's. The failure of a command that
-// has used it makes the drill inconclusive.
+// If the first label has no number, as in `backup.corp.example`, the name may be another server's. A failure whose error has that
+// name makes the drill inconclusive.
 //
 // # Mount points
 //
@@ -85,7 +85,7 @@
 // If the container runs an entrypoint or a script before etcd, the drill first starts it on an empty volume, as the user's node
 // once did. It then adds its own data and starts the container again. The users, roles and keys from the first start stay, and so
 // do the other files in the volume. With --preload-from, the keys come only from the user's snapshot. The drill is inconclusive
-// if a failed command names a key of the first start that the snapshot lacks.
+// if the recovery fails at a key of the first start that the snapshot lacks.
 //
 // If the image enables authentication, `auth` in `cluster.yaml` is optional. A password in `passwords` overrides the
 // entrypoint's.
@@ -95,14 +95,15 @@
 //     and lists that under `assumed`.
 //   - The drill is inconclusive if the container fails during the first start, even if Docker restarts it. So it is if that start
 //     takes two minutes, or writes keys with the v2 API.
-//   - The hosts are offline. The drill is inconclusive if authentication stays off, and a look-up has failed,
-//     an address has not responded, etcd has users, or the container's log shows a missing file in /run/secrets. With
-//     authentication, such a failure makes only a failed drill inconclusive. An ignored failure of ExecStartPost= gets a warning
-//     and an entry under `assumed`.
+//   - The hosts are offline, so a setup may be incomplete. The signs are a failed look-up, an address that has not responded, a
+//     missing file in /run/secrets in the container's log, or users without authentication. They explain a failure at a missing
+//     user, role or key, and no other. If authentication stays off, they also prevent a pass, unless `cluster.yaml` has
+//     `auth: none`. An ignored failure of ExecStartPost= gets a warning and an entry under `assumed`.
 //     A setup that skips authentication without any of these signs looks like one that has none. Only the real nodes can tell, so
 //     the import asks them, and a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
+// There a failed look-up prevents a pass only if one of the node's files has a command that enables authentication.
 // A shell in ExecStartPre= gets no such start, because it may refuse one on purpose. That is listed under `assumed`, and a
 // failure for lack of a user or a role is inconclusive.
 //

@@ -185,7 +185,7 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 	if err != nil {
 		return nil, fmt.Errorf("ask etcd on %s whether authentication is enabled: %w", h.Name(), err)
 	}
-	mayLackAuth := !hasAuth && p.layout.Auth == nil // with Auth, the drill enables authentication itself
+	mayLackAuth := !hasAuth && p.layout.Auth == nil && !p.layout.StatesNoAuth // with Auth, the drill enables authentication itself
 	err = p.site.Hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.recordFailedSetup(ctx, h, mayLackAuth) })
 	if err != nil {
 		return nil, err
@@ -202,7 +202,7 @@ func (p *Provider) collectFirstStart(ctx context.Context) (*site.FirstStart, err
 		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", which ran offline")
 	}
 	if p.hasV2Keys(ctx, h) {
-		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the " + p.setupProgram() + "'s first start")
+		p.recordIncompleteSetup("the drill cannot keep the v2 keys from the "+p.setupProgram()+"'s first start", "Key not found", rpctypes.ErrKeyNotFound.Error())
 	}
 
 	if err := supervisor.Stop(ctx, h); err != nil {

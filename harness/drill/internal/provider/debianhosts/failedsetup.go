@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -18,10 +20,27 @@ var (
 	missingSecret = lazyregexp.New(`(?i)/secrets/[\w./-]+'?: no such file`)
 	failedStatus  = lazyregexp.New(` ; code=\w+ ; status=[1-9]`)
 	hostWord      = lazyregexp.New(`[\w.-]+`)
+	// enablesAuth matches the call in etcdctl, in etcd's HTTP API and in its client libraries.
+	enablesAuth = lazyregexp.New(`(?i)auth[\W_]*enable|enable[\W_]*auth`)
 )
 
+// missingSetup has etcd's errors for a user, a role or a key that does not exist. An incomplete setup explains no other failure.
+var missingSetup = []string{
+	rpctypes.ErrUserNotFound.Error(), rpctypes.ErrRootUserNotExist.Error(), rpctypes.ErrAuthFailed.Error(), rpctypes.ErrAuthNotEnabled.Error(),
+	rpctypes.ErrRoleNotFound.Error(), rpctypes.ErrRootRoleNotExist.Error(), rpctypes.ErrRoleNotGranted.Error(), rpctypes.ErrPermissionDenied.Error(),
+	rpctypes.ErrKeyNotFound.Error(),
+}
+
+const sayWhetherAuth = "Set `auth` in cluster.yaml to what your etcd has: none, password or certificate."
+
+// mayEnableAuth reports whether a member's setup could enable authentication. A step that did not run cannot be observed, and an
+// image's entrypoint is not among the files.
+func mayEnableAuth(m layout.Member) bool {
+	return m.Container != nil || slices.ContainsFunc(m.Files, func(f layout.File) bool { return enablesAuth.MatchString(string(f.Content)) })
+}
+
 // recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.
-// That can explain a failure. If authentication is off, it can also hide a runbook's missing password.
+// That can explain a missing user, role or key. If authentication is off, it can also hide a runbook's missing password.
 func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host, mayLackAuth bool) error {
 	attempts, err := output(ctx, h, "/bin/cat", realhost.UnreachedLog)
 	if err != nil {
@@ -38,11 +57,12 @@ func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host, mayLac
 
 	problem := fmt.Sprintf("the %s on %s %s at its first start", p.setupProgram(), m.Hostname, failure)
 	switch {
-	case failure != "" && mayLackAuth:
-		p.recordIncompleteSetup(problem + ", and left authentication off")
+	case failure != "" && mayLackAuth && mayEnableAuth(m):
+		p.recordIncompleteSetup(problem+", and left authentication off", missingSetup...)
+		p.site.Recorder.AddNote("", "", sayWhetherAuth)
 	case failure != "":
 		p.site.Recorder.Say(harness.WarningEvent, "", "%s", problem)
-		p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem})
+		p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem, Terms: missingSetup})
 		p.assumeOfSetup("a complete setup by the " + p.setupProgram() + ", although it " + failure)
 	case ignoresFailureAfterStart(ctx, h, m): // the unit declares the step optional
 		p.site.Recorder.Say(harness.WarningEvent, "", "the first start on %s had a failed ExecStartPost=", m.Hostname)
@@ -76,8 +96,8 @@ func (p *Provider) recordUnusedAccounts(ctx context.Context, h harness.Host) err
 		return fmt.Errorf("list the users of the first start: %w", err)
 	}
 	if len(users.Users) > 0 {
-		p.recordIncompleteSetup("the " + p.setupProgram() + " created users at its first start, but left authentication off")
-		p.site.Recorder.AddNote("", "", "If your etcd has authentication, set auth in cluster.yaml. Otherwise remove the step that creates users.")
+		p.recordIncompleteSetup("the "+p.setupProgram()+" created users at its first start, but left authentication off", missingSetup...)
+		p.site.Recorder.AddNote("", "", sayWhetherAuth)
 	}
 	return nil
 }

@@ -15,7 +15,8 @@ func TestASetupThatLacksAServerPreventsAPass(t *testing.T) {
 		"registry.invalid docker.service\n":  false,
 		"DB-1 \nformer.invalid kv.service\n": false,
 	} {
-		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service", Flags: []string{"initial-cluster=a=http://former.invalid:2380"}})
+		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service", Flags: []string{"initial-cluster=a=http://former.invalid:2380"},
+			Files: []layout.File{{Path: "/opt/start", Content: []byte("etcdctl auth enable")}}})
 		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: attempts}}, true)
 		found := p.site.Recorder.Evidence().Limitations
 		if got := len(found) > 0 && found[0].PreventsPass; got != want || err != nil {
@@ -24,11 +25,14 @@ func TestASetupThatLacksAServerPreventsAPass(t *testing.T) {
 	}
 }
 
-func TestWithAuthenticationAMissingServerOnlyExcusesAFailure(t *testing.T) {
-	p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service"})
-	err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: "vault.invalid \n"}}, false)
-	if ev := p.site.Recorder.Evidence(); err != nil || len(ev.Limitations) != 1 || ev.Limitations[0].PreventsPass || len(ev.Assumptions) != 1 {
-		t.Errorf("got %v, %q and %v, want a limitation that allows a pass, and an assumption", ev.Limitations, ev.Assumptions, err)
+func TestAMissingServerOnlyExplainsMissingSetupUnlessAuthenticationIsInDoubt(t *testing.T) {
+	for script, mayLackAuth := range map[string]bool{"etcdctl auth enable": false, "curl vault.invalid || true; exec etcd": true} {
+		p := providerOf(t, layout.Member{Host: "m1", Hostname: "db-1", Unit: "kv.service", Files: []layout.File{{Path: "/opt/start", Content: []byte(script)}}})
+		err := p.recordFailedSetup(t.Context(), &machine{answer: harness.Output{Stdout: "vault.invalid \n"}}, mayLackAuth)
+		ev := p.site.Recorder.Evidence()
+		if err != nil || len(ev.Limitations) != 1 || ev.Limitations[0].PreventsPass || len(ev.Limitations[0].Terms) == 0 || len(ev.Assumptions) != 1 {
+			t.Errorf("%s: got %v, %q and %v, want a limitation with terms that allows a pass, and an assumption", script, ev.Limitations, ev.Assumptions, err)
+		}
 	}
 }
 

@@ -13,16 +13,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// recordIncompleteSetup makes the drill inconclusive, because its cluster may lack a part of the entrypoint's setup, such as
-// authentication.
-func (p *Provider) recordIncompleteSetup(problem string) {
+// recordIncompleteSetup prevents a pass, because the cluster may lack a part of the entrypoint's setup, such as authentication.
+// terms are those of harness.Limitation.
+func (p *Provider) recordIncompleteSetup(problem string, terms ...string) {
 	p.site.Recorder.Say(harness.WarningEvent, "", "%s", problem)
-	p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem, PreventsPass: true})
+	p.site.Recorder.AddLimitation(harness.Limitation{Reason: problem, Terms: terms, PreventsPass: true})
 	p.site.Recorder.AddNote("", "", "The "+p.setupProgram()+" must set up a new cluster offline, with etcd's v3 API. Change it or its settings in the cluster's directory.")
 }
 
 // recordCrash records whether etcd's container or unit has failed on a host. After a restart the volume is no longer empty, so an
-// entrypoint skips the rest of its setup.
+// entrypoint skips the rest of its setup. That may include files, so it can explain any failure.
 func (p *Provider) recordCrash(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	if m.Container == nil {

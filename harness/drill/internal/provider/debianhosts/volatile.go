@@ -64,7 +64,8 @@ func (p *Provider) supplyAtBoot(ctx context.Context, h harness.Host, certificate
 }
 
 // recordOutdatedSupplies records a limitation if etcd needs a file from each boot, and the disaster has outdated the drill's copy.
-// Only the user's nodes can show what a boot supplies then.
+// Only the user's nodes can show what a boot supplies then. An outdated file can explain any failure, because etcd may only fail to
+// reach its peers.
 func (p *Provider) recordOutdatedSupplies(ctx context.Context, h harness.Host) {
 	m := p.layoutOf(h.Name())
 	files := volatile(m.CertificateFiles(), m.ConfigurationFiles())

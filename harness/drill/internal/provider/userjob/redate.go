@@ -3,6 +3,7 @@ package userjob
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -44,7 +45,11 @@ func (c *catalog) redate(ctx context.Context, r redating) error {
 		if err == nil && !done {
 			const reason = "the drill has renamed a backup in %s from %s to %s, but cannot change the names inside it, as with an " +
 				"encrypted or signed archive; backups with seconds in their names are not renamed"
-			c.site.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, r.place.location, r.from, r.to), Terms: []string{r.to}})
+			terms := []string{r.to}
+			for _, name := range archives { // a file of checksums still has the former name
+				terms = append(terms, path.Base(strings.ReplaceAll(name, r.to, r.from)))
+			}
+			c.site.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, r.place.location, r.from, r.to), Terms: terms})
 		}
 		return err
 	})

@@ -57,7 +57,8 @@ func (b *debianBranches) skipped() (places []string) {
 	return places
 }
 
-// recordSkippedOnDebian records the tasks that did not run, although they may on the user's nodes.
+// recordSkippedOnDebian records the tasks that did not run, although they may on the user's nodes. Their effects are unknown,
+// so they can explain any failure.
 func (r *runner) recordSkippedOnDebian() {
 	const reason = "Ansible skipped the task at %s, which is for another distribution than the drill's Debian; add Debian to its condition"
 	for _, place := range r.branches.skipped() {
