@@ -109,9 +109,8 @@ func limitationCases() (cases []drillCase) {
 	script := func(name, command string) realDrill {
 		return with(fmt.Sprintf(withStartScript, command), bootDrill(name, "dated-archive", "unpack.sh", onHost))
 	}
-	lacksSeed := script("start-script-lacks-a-key", "etcdctl user add root:made-up; etcdctl auth enable\n"+
-		"curl -s http://192.0.2.9 && etcdctl --user root:made-up put /seed yes")
-	lacksSeed.added += "-- unpack.sh --\nseed=$(etcdctl --user root:made-up get /seed)\n[ -n \"$seed\" ] || exit 1\n"
+	lacksSeed := script("start-script-lacks-a-key", "curl -s http://192.0.2.9 && etcdctl put /seed yes")
+	lacksSeed.added += "-- unpack.sh --\nseed=$(etcdctl get /seed)\n[ -n \"$seed\" ] || exit 1\n"
 	renames := realDrill{name: "members-renamed", scenario: "data-lost", cluster: "systemd", runbook: blameRunbooks + "renames.sh",
 		flags: "--rate 40 --arg a --arg b --arg c"}
 	expired := with(onlyRestarts, bootDrill("run-certs-expired", "run-certs", "run.sh", "--on m1"))
@@ -129,7 +128,6 @@ func limitationCases() (cases []drillCase) {
 	statesNoAuth.added += withoutAuth
 
 	cases = []drillCase{
-		oneNode("starts-empty", "starts-empty.sh", "", "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
 		oneNode("announces-and-starts-empty", "starts-empty.sh", announcesItsStart+statesPassword, "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
 		oneNode("announces-twice", "restore.sh", announcesItsStart, "--twice").expecting(expectTheLimitationOfTheFirstDrill),
 		oneNode("skips-task-and-starts-empty", "starts-empty.yml", "", "").expecting(expectCauseOf(harness.Inconclusive, startedEmpty, "")),

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -64,8 +65,12 @@ func (c *Console) Complain(err error) {
 	if crash := (*crew.Crash)(nil); errors.As(err, &crash) {
 		err = hint.Add(err, "this is a bug in firedrill: please report it, with all of the output above")
 	}
-	c.Say("firedrill: %s", harness.Printable(strings.TrimRight(err.Error(), "\n")))
+	text := ageKey.ReplaceAllString(err.Error(), "AGE-SECRET-KEY-***")
+	c.Say("firedrill: %s", harness.Printable(strings.TrimRight(text, "\n")))
 }
+
+// ageKey matches a private key of age, which an error about a mistyped flag would quote.
+var ageKey = lazyregexp.New(`AGE-SECRET-KEY-(PQ-)?1\w+`)
 
 // Lost returns the first write error. The error is reported only when the command ends, because a closed pipe must not abort a
 // drill before its teardown.
