@@ -30,6 +30,7 @@ type backup struct {
 	candidate
 	unpacking   Unpacking
 	series      string    // the name without its date or counter, and without extensions such as .gz and .age
+	cluster     string    // the folder and the cluster ID of an archive of the starter job, or ""
 	dated       time.Time // the date in the name, or zero
 	delta       bool      // the file is one of Gardener's delta snapshots
 	first, last int64     // the revisions in the name of one of Gardener's snapshots

@@ -57,14 +57,16 @@ func (c *choice) ofMember(ctx context.Context, member string) []*backup {
 
 // otherClusters describes the backups that belong, or may belong, to a different cluster than the backup own. It reads one
 // backup of each other series. It also reads the files in own's series that were written at about the same time, because the
-// names of two clusters may differ only in a number.
+// names of two clusters may differ only in a number. Of the series with the same cluster ID it reads only the newest, because each
+// recovery leaves one for each host.
 func (c *choice) otherClusters(ctx context.Context, own *backup) (others []string) {
 	compared := 0
+	identified := map[string]bool{own.cluster: true}
 	for _, b := range c.files {
 		leadsSeries := b.series != own.series && b == c.series[b.series][0]
 		sameTime := b.timeApart(own) < runWindow && b.dated.Sub(own.dated).Abs() < runWindow
 		sameRun := b.series == own.series && b != own && sameTime
-		if !leadsSeries && !sameRun {
+		if (!leadsSeries && !sameRun) || (b.cluster != "" && identified[b.cluster]) {
 			continue
 		}
 		// Skip companion files, such as checksums and logs. A large .json or .txt file may be an encoded backup.
@@ -96,7 +98,8 @@ func (c *choice) otherClusters(ctx context.Context, own *backup) (others []strin
 			}
 			continue
 		}
-		isPredecessor := (ended && sameLineage(sample, own)) || precedesRestore(sample, own)
+		identified[b.cluster] = true
+		isPredecessor := (ended && sameLineage(sample, own)) || c.precedesRestore(sample, own)
 		if !sameCluster(sample, own) && !isPredecessor {
 			others = append(others, sample.name+" (members: "+Names(sample.facts.Members)+")")
 		}
@@ -119,10 +122,15 @@ func sameLineage(a, b *backup) bool {
 }
 
 // precedesRestore reports whether a backup is from before a restore that led to the cluster of own. Such a restore keeps the names
-// and the peer URLs, bumps the revision, and marks all earlier ones as compacted.
-func precedesRestore(b, own *backup) bool {
+// and the peer URLs, bumps the revision, and marks all earlier ones as compacted. So does a copy for practice, but then the
+// original's series goes on after the copy's has begun.
+func (c *choice) precedesRestore(b, own *backup) bool {
+	first := own
+	if b.series != own.series {
+		first = slices.MinFunc(c.series[own.series], func(x, y *backup) int { return x.modified.Compare(y.modified) })
+	}
 	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
-	return sameHosts && b.modified.Before(own.modified) && own.facts.Compacted-b.facts.Revision > minBump
+	return sameHosts && b.modified.Before(first.modified) && own.facts.Compacted-b.facts.Revision > minBump
 }
 
 func sameFolder(a, b *backup) bool { return path.Dir(a.series) == path.Dir(b.series) }

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -111,6 +112,33 @@ func TestABackupFromJustBeforeARestoreIsNotOfADifferentCluster(t *testing.T) {
 		other := aged(c.age, ofCluster("b.db", "m1"))
 		other.facts.MemberIDs, other.facts.PeerURLs, other.facts.Revision = []string{"other"}, []string{c.url}, c.revision
 		if got := choiceOf(other, own).otherClusters(t.Context(), own); len(got) != c.want {
+			t.Errorf("%s: got the other clusters %q, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestACopyIsAnotherClusterWhileTheOriginalWritesToo(t *testing.T) {
+	// run returns the archives of seven hosts. Each generation is a restore of the one before.
+	run := func(generation int64, age time.Duration) (files []*backup) {
+		for host := range 7 {
+			name := fmt.Sprintf("etcd-%s-%016x-m%d.tar.age", tonight.Add(-age).Format("20060102T150405Z"), generation, host)
+			b := aged(age, ofCluster(name, "m1"))
+			b.facts.MemberIDs, b.facts.PeerURLs = []string{fmt.Sprint(generation)}, []string{"https://m1:2380"}
+			b.facts.Compacted, b.facts.Revision = generation*1_000_000_000, generation*1_000_000_000+7
+			files = append(files, b)
+		}
+		return files
+	}
+	for name, c := range map[string]struct {
+		files []*backup
+		want  int
+	}{
+		"right after a recovery":  {slices.Concat(run(1, 0), run(0, 3*time.Minute)), 0},
+		"after two recoveries":    {slices.Concat(run(2, 0), run(2, time.Hour), run(1, 2*time.Hour), run(0, 3*time.Hour)), 0},
+		"the copy wrote last":     {slices.Concat(run(1, 0), run(0, time.Hour), run(1, 6*time.Hour), run(0, 7*time.Hour)), 1},
+		"the original wrote last": {slices.Concat(run(0, 0), run(1, time.Hour), run(0, 6*time.Hour)), 1},
+	} {
+		if got := choiceOf(c.files...).otherClusters(t.Context(), c.files[0]); len(got) != c.want {
 			t.Errorf("%s: got the other clusters %q, want %d", name, got, c.want)
 		}
 	}

@@ -72,6 +72,10 @@
 // kube-controller-manager's Lease. If it cannot be read, it is ignored when it is archived or is in the newest backup's folder.
 // So are files that end in `.tmp` or `.partial`, unless one is the newest.
 //
+// A backup from before a restore with a revision bump also belongs to the same cluster. In another series, it must be older than
+// all of the newest backup's series. The starter job's archives form a series for each host and cluster ID, and step 7 reads one
+// backup of each other ID.
+//
 // If two clusters write into one series more than ten minutes apart, only step 5 notices. --expect-member then takes the right
 // one, and fails if the other has a backup that is more than twelve hours newer.
 //

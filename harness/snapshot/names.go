@@ -17,8 +17,8 @@ var (
 	yearLast = lazyregexp.New(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
 	// See ParseSnapshot in pkg/snapstore of Gardener's etcd-backup-restore.
 	gardener = lazyregexp.New(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
-	// starterID captures what surrounds the cluster ID in an archive of the starter job. A recovery changes it, but not the series.
-	starterID = lazyregexp.New(`(etcd-\d{8}T\d{6}Z)-[0-9a-f]{16}(-[^/]+\.tar\.age)$`)
+	// starterID captures the cluster ID in an archive of the starter job, and what surrounds it. The ID may resemble a date.
+	starterID = lazyregexp.New(`(etcd-\d{8}T\d{6}Z)-([0-9a-f]{16})(-[^/]+\.tar\.age)$`)
 
 	stamps = lazyregexp.New(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
 		`|\d*[-_ ]?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[-_ ]*\d+` +
@@ -35,12 +35,17 @@ var (
 		`(log|out|err|lock|pid|done|ok|success|completed?)([-_.#\d]*)|crt|key|pem|der|p12|thumbs\.db|etcd-cluster-(created|spec))$`)
 )
 
-// parseName sets the series, the date and the revisions. It reads a date as UTC, although the zone is not known.
+// parseName sets the series, the cluster, the date and the revisions. It reads a date as UTC, although the zone is not known.
 func (b *backup) parseName() {
-	name := starterID.ReplaceAllString(b.name, "$1$2")
+	name := starterID.ReplaceAllString(b.name, "$1$3")
 	b.series = stamps.ReplaceAllString(wrappings.ReplaceAllString(name, ""), "#")
 	if !stamps.MatchString(name) {
 		b.series = counter.ReplaceAllString(b.series, "$1#$2")
+	}
+	if found := starterID.FindStringSubmatch(b.name); found != nil {
+		folder, file := path.Split(b.series)
+		b.cluster = folder + found[2]
+		b.series = b.cluster + "-" + file
 	}
 
 	number := func(digits string) int64 { n, _ := strconv.ParseInt(digits, 10, 64); return n } // at most 18 digits, so it cannot fail
