@@ -58,6 +58,29 @@ func KubernetesFiles(m Member) []string {
 	return files
 }
 
+var (
+	// signingKey matches the usual names of the keys of a CA and of the service accounts.
+	signingKey     = lazyregexp.New(`[-_./](ca|sa|service-?accounts?)(\.key|\.pub|[-_.]key\.pem)$`)
+	signingKeyFlag = lazyregexp.New(`(?m)^[^#\n]*--(?:service-account-signing|cluster-signing)-key-file[= ]["']?(/[\w./@+-]+)`)
+)
+
+// IrreplaceableFiles returns those of the KubernetesFiles that a recovery cannot generate again, because certificates, tokens or
+// Secrets depend on their keys.
+func IrreplaceableFiles(m Member) []string {
+	named := []string{EncryptionConfig(m)}
+	for _, f := range m.Files {
+		if encryptionConfig.Match(f.Content) {
+			named = append(named, f.Path)
+		}
+		if match := signingKeyFlag.FindStringSubmatch(f.text()); match != nil {
+			named = append(named, mountedFrom(f, match[1]))
+		}
+	}
+	return slices.DeleteFunc(KubernetesFiles(m), func(name string) bool {
+		return !slices.Contains(named, name) && !signingKey.MatchString(name)
+	})
+}
+
 // OtherLostFiles returns the user's files among a member's LostFiles that are neither KubernetesFiles nor DecryptionFiles.
 func OtherLostFiles(c *Cluster, m Member) []string {
 	covered := slices.Concat(KubernetesFiles(m), DummyFiles(m))

@@ -32,6 +32,7 @@ type Provider struct {
 	nftWorks      atomic.Bool
 
 	setupAssumptions sync.Map // has each text of assumeOfSetup
+	kubernetesFiles  sync.Map // has the checksums from before the fault, by host
 
 	mu         sync.Mutex
 	background []func() // each function cancels one background task and waits for it

@@ -109,7 +109,9 @@ func (p *Provider) recordMissingFiles(ctx context.Context, hosts []harness.Host)
 			ofEtcd[h.Name()] = files
 		}
 		if p.layout.OnlyBackupsSurvive() {
-			ofKubernetes[h.Name()] = among(layout.KubernetesFiles(m))
+			if files, isKnown := p.unrestoredKubernetesFiles(ctx, h, missing); isKnown {
+				ofKubernetes[h.Name()] = files
+			}
 			p.noteMissingFiles(h.Name(), among(layout.OtherLostFiles(p.layout, m)))
 		}
 	}

@@ -44,6 +44,9 @@ func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 // BeforeStrike replaces the services that did not keep running with stubs, so that all services are running before the fault.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
 	p.recordMissingAuth()
+	if err := p.rememberKubernetesFiles(ctx); err != nil {
+		return err
+	}
 	if p.site.Recorder.Evidence().Occurrence == harness.SecondTime {
 		p.recordDepartures()
 		return p.recordStubs(ctx) // the services stay as the first recovery left them
