@@ -103,6 +103,18 @@ func TestDiffComparesTheKeyAndTheDestination(t *testing.T) {
 	wantNotIn(t, content("sent"), "AWS_PROFILE")
 }
 
+func TestDiffSaysThatItHasNoSettingsToCompare(t *testing.T) {
+	importWithStarterJob(t, "")
+	wantIn(t, wantDiff(t, DiffOptions{}), "were not compared, because no plan")
+	options := DiffOptions{BackupSettings: "backup.conf"}
+	wantIn(t, wantDiff(t, options), "backup.conf does not exist") // a plan of that version may lack it
+
+	for _, dir := range []string{"a/", "out/all/"} {
+		edit(t, dir+layout.StarterJobScript, "version 3.", "version 4.")
+	}
+	wantDiff(t, options, "unread : the destination and the key of the backups were not compared, because backup.conf does not exist")
+}
+
 func TestTheJobsSettingsAreComparedByTheirValues(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installed, err := parseJobSettings("destination=s3://ours/$HOSTNAME\npublic_keys='age1a age1b'\n")

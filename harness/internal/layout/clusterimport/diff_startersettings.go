@@ -1,6 +1,7 @@
 package clusterimport
 
 import (
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -76,8 +77,10 @@ func (n *node) readStarterSettings() {
 
 // plannedSettings returns the settings that the nodes must have, or nil if they are not known.
 func (c *comparison) plannedSettings() jobSettings {
+	const notCompared = "the destination and the key of the backups were not compared, because "
 	name := c.options.BackupSettings
 	if name == "" {
+		c.note(Finding{Text: notCompared + "no plan uses this directory", Advice: "compare in the plan's directory, or pass --plan"})
 		return nil
 	}
 	var settings jobSettings
@@ -87,13 +90,16 @@ func (c *comparison) plannedSettings() jobSettings {
 	}
 
 	f := Finding{
-		Text:   "the destination and the key of the backups were not compared, because " + name,
+		Text:   notCompared + name,
 		Advice: "if the job is installed, copy a node's " + layout.StarterJobSettings + " to " + name,
 	}
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, fs.ErrNotExist) && slices.ContainsFunc(c.members, (*node).predatesInstaller):
 		f.Text += " does not exist"
 		c.note(f)
+	case errors.Is(err, fs.ErrNotExist):
+		f.Text += " does not exist"
+		c.unread(f)
 	case err != nil:
 		f.Text += " cannot be read: " + err.Error()
 		c.unread(f)
@@ -104,6 +110,11 @@ func (c *comparison) plannedSettings() jobSettings {
 		return settings
 	}
 	return nil
+}
+
+// predatesInstaller reports whether the directory has version 3 of the job, whose plans were complete without a backup.conf.
+func (n *node) predatesInstaller() bool {
+	return bytes.Contains(n.copied.Files["/"+layout.StarterJobScript].Content, []byte(layout.StarterJobTemplate+", version 3."))
 }
 
 func (c *comparison) checkInstalledSettings(n *node, planned jobSettings) {
