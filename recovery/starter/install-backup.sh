@@ -19,6 +19,7 @@ main() {
     choose_members "${@:2}"
     check_backup_settings
     for host in "${hosts[@]}"; do pack_job "$host" "${1%/}"; done
+    describe_retention
     connect "${hosts[@]}"
     require_no_problems "${hosts[@]}"
     timeout=$((timeout > 7200 ? timeout : 7200)) # the limit of etcd-backup.service
@@ -63,6 +64,19 @@ pack_job() {
     grep -q '^test_job()' "$files/backup.sh" || die "backup.sh in $2 is out of date: run 'firedrill runbook update'"
     tr -d '\r' <"$backup_settings" >"$files/etcd-backup.conf"
     tar -cf "$files.tar" -C "$files" backup.sh facts.bash etcd-backup.{conf,service,timer}
+}
+
+# An upgrade from version 3, which had only keep and no cluster ID, can fill the destination.
+describe_retention() {
+    local host settings
+    for host in "${hosts[@]}"; do
+        settings=$(sed 's/#.*//' "$scratch/$host.job"/{facts.bash,etcd-backup.conf})
+        if [[ $settings =~ (^|[^[:alnum:]_])keep=[\"\']?[0-9] && $settings != *keep_days=* ]]; then
+            warn "The job sets keep, but not keep_days, so each host also keeps all archives of today and of 7 earlier days:" \
+                "about 32, at four a day. Check that they fit, or set keep_days in $backup_settings."
+        fi
+    done
+    echo "The job never removes archives without this cluster's ID, as from an earlier version or from before a recovery: delete those yourself."
 }
 
 test_job_on() {

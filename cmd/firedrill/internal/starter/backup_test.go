@@ -47,6 +47,35 @@ func TestUpdateRenewsTheBackupJob(t *testing.T) {
 	u.Expect(u.files()[jobFacts]).To(ContainSubstring("host='a'"))
 }
 
+func TestUpdateSaysThatTheRetentionOfAReleasedJobChanges(t *testing.T) {
+	u, runbooks := withEarlierJob(t)
+	u.Expect(u.update(runbooks).Warnings).NotTo(ContainElement(ContainSubstring("keep_days")))
+
+	u, runbooks = withEarlierJob(t)
+	u.edit(jobScript, `backup.sh, version \d+`, "backup.sh, version 3")
+	u.Expect(u.update(runbooks).Warnings).To(ContainElement(ContainSubstring("keep_days")))
+}
+
+func TestUpdateNamesNoInstallerThatItDidNotWrite(t *testing.T) {
+	for want, prepare := range map[string]func(u *updateTest, runbooks string) string{
+		"install-backup.sh is not firedrill's installer": func(_ *updateTest, runbooks string) string {
+			write(t, runbooks+"/install-backup.sh", "echo ours\n")
+			return runbooks
+		},
+		"self-contained runbooks have no installer": func(u *updateTest, _ string) string {
+			script := t.TempDir() + "/ours.sh"
+			write(t, script, u.earlierSingle["ours.sh"])
+			return script
+		},
+	} {
+		u, runbooks := withEarlierJob(t)
+		outcome, err := u.today.Update([]string{prepare(u, runbooks)})
+		u.Expect(err).NotTo(HaveOccurred())
+		u.Expect(outcome.Problems).To(ContainElement(ContainSubstring(want)))
+		u.Expect(outcome.Warnings).NotTo(ContainElement(ContainSubstring("install it")))
+	}
+}
+
 func TestUpdateKeepsAnEditedBackupScript(t *testing.T) {
 	u, runbooks := withEarlierJob(t)
 	edited := u.edit(jobScript, `    record_success\n`, "    record_success\n    notify\n")
@@ -70,6 +99,11 @@ func TestInstallRefusesWhatWouldBreakAJob(t *testing.T) {
 
 	const settings = "destination=/mnt/ours\npublic_keys=age1ours\n"
 	u.Expect(install(settings, ".")).To(ContainSubstring("c is unreachable: ssh was called"))
+	const moreArchives = "sets keep, but not keep_days"
+	u.Expect(install(settings+"keep=4\n", ".")).To(And(ContainSubstring(moreArchives), ContainSubstring("never removes")))
+	for _, retention := range []string{"# keep=4\n", "keep=all\n", "keep=4 keep_days=1\n"} {
+		u.Expect(install(settings+retention, ".")).NotTo(ContainSubstring(moreArchives))
+	}
 	u.Expect(install("destination=\npublic_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
 	u.Expect(install("destination=/mnt/ours\n# public_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
 	u.Expect(install(settings+"# AGE-SECRET-KEY-1\n", ".")).To(refusal("has a private key"))

@@ -58,10 +58,10 @@ func (u *update) plan(paths []string) error {
 	if u.shared == nil {
 		return u.refusals[dirs[0].scripts()[0].stamp.name]
 	}
-	installerDir := dirs[0].path
+	var installerDir *directory
 	for _, d := range dirs {
 		if u.sites[installFile] != nil && len(d.short) > 0 { // earlier releases wrote no installer
-			installerDir = d.path
+			installerDir = d
 			if err := d.addByName(installFile); err != nil {
 				return err
 			}

@@ -1,14 +1,19 @@
 package starter
 
 import (
+	"fmt"
 	"path/filepath"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
+// firstVersionWithKeepDays is also the first whose archives have a cluster ID.
+const firstVersionWithKeepDays = 4
+
 // planBackupJob updates the starter job in the cluster's directory. Its units stay, because they have the user's schedule.
-func (u *update) planBackupJob(scriptDir string) error {
+// installerDir is nil if no directory gets the installer.
+func (u *update) planBackupJob(installerDir *directory) error {
 	s := u.shared
 	if !s.cluster.HasStarterJob() {
 		return nil
@@ -36,11 +41,37 @@ func (u *update) planBackupJob(scriptDir string) error {
 	if len(hosts) == 0 {
 		return nil
 	}
-	command := u.InstallCommands(scriptDir, s.cluster.Name)
-	if len(hosts) < len(s.members) {
+	if script.stamp.version > 0 && script.stamp.version < firstVersionWithKeepDays {
+		u.warn("the backup job's retention has changed, so check the room at the destination: besides `keep`, it keeps all archives " +
+			"of the last `keep_days` (7) days, and it never removes those of the earlier job")
+	}
+	return u.askToInstall(installerDir, hosts)
+}
+
+// askToInstall says how to bring a changed job onto some hosts.
+func (u *update) askToInstall(d *directory, hosts []string) error {
+	const changed = "the backup job has changed"
+	cluster := u.shared.cluster.Name
+	if d == nil {
+		u.outcome.Problems = append(u.outcome.Problems, fmt.Sprintf("%s, but self-contained runbooks have no installer; "+
+			"`firedrill init NEW_DIRECTORY --cluster %s` writes %s", changed, quote(cluster), installFile))
+		return nil
+	}
+
+	installer, err := d.read(installFile)
+	if err != nil {
+		return err
+	}
+	command := u.InstallCommands(d.path, cluster)
+	if len(hosts) < len(u.shared.members) {
 		command += " " + strings.Join(hosts, " ")
 	}
-	u.warn("the backup job has changed; install it:\n  " + command)
+	if d.has(installer) {
+		u.warn(changed + "; install it:\n  " + command)
+	} else {
+		u.outcome.Problems = append(u.outcome.Problems, fmt.Sprintf("%s, but %s is not firedrill's installer; "+
+			"rename that file, update again, and then run: %s", changed, filepath.Join(d.path, installFile), command))
+	}
 	return nil
 }
 
