@@ -8,7 +8,7 @@
 # get their settings and certificates, from their own archives in the same directory.
 #
 #   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key
-#   --no-backup-job     do not schedule the backup job on empty machines. Use it when you practice on spare machines.
+#   --no-backup-job     do not install the backup job on empty machines. Use it when you practice on spare machines.
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z

@@ -11,9 +11,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// A program's name must be a whole word, unlike in haproxy -f kube-apiserver.cfg. The starter runbooks have the same rule.
+const (
+	beforeProgram = `[ \t/"',\[]`
+	afterProgram  = `([\s"',\]\\]|$)`
+)
+
 var (
-	runsAPIServer   = lazyregexp.New(`(?m)^[^#\n]*\bkube-apiserver\b`)
-	startsAPIServer = lazyregexp.New(`(?m)^\s*ExecStart=.*\bkube-apiserver\b`)
+	runsAPIServer   = lazyregexp.New(`(?m)^([^#\n]*` + beforeProgram + `)?kube-apiserver` + afterProgram)
+	startsAPIServer = lazyregexp.New(`(?m)^\s*ExecStart=([-@:+!]*|.*` + beforeProgram + `)kube-apiserver` + afterProgram)
 	encryptionFlag  = lazyregexp.New(`(?m)^[^#\n]*--encryption-provider-config=["']?(/[\w./@+-]+)`)
 )
 
@@ -21,7 +27,7 @@ var (
 func apiServerFiles(m Member) []File {
 	return slices.DeleteFunc(slices.Clone(m.Files), func(f File) bool {
 		if path.Ext(f.Path) == ".service" {
-			return !startsAPIServer.Match(f.Content)
+			return strings.HasSuffix(f.Path, "@.service") || !startsAPIServer.Match(f.Content)
 		}
 		return path.Dir(f.Path) != path.Dir(harness.ManifestPath) || !runsAPIServer.Match(f.Content)
 	})

@@ -21,6 +21,30 @@ func TestAHostWithAnAPIServerLosesTheFilesThatItReads(t *testing.T) {
 	if got, want := strings.Join(KubernetesFiles(m), " "), "/etc/default/api /srv/signing.txt"; got != want || !HasAPIServer(m) {
 		t.Errorf("got the files %s, want an API server with %s", got, want)
 	}
+	if got := strings.Join(IrreplaceableFiles(m), " "); got != "/srv/signing.txt" {
+		t.Errorf("got the irreplaceable files %s, want the signing key", got)
+	}
+}
+
+func TestAMentionOfTheAPIServerDoesNotStartIt(t *testing.T) {
+	const unit, pod = "/etc/systemd/system/a.service", "/etc/kubernetes/manifests/a.yaml"
+	for _, c := range []struct {
+		path, text string
+		want       bool
+	}{
+		{unit, "ExecStart=kube-apiserver", true},
+		{unit, "ExecStart=/usr/bin/kube-apiserver\\\n --v=2", true},
+		{unit, "ExecStart=/usr/sbin/haproxy -f /etc/haproxy/kube-apiserver.cfg", false},
+		{unit, "ExecStart=/opt/wait-for-kube-apiserver 60", false},
+		{"/etc/systemd/system/a@.service", "ExecStart=/usr/bin/kube-apiserver", false},
+		{pod, "    - kube-apiserver\r\n", true},
+		{pod, `{"command":["kube-apiserver"]}`, true},
+		{pod, "args: [-f, /etc/kube-apiserver.cfg]", false},
+	} {
+		if got := HasAPIServer(Member{Files: []File{{Path: c.path, Content: []byte(c.text)}}}); got != c.want {
+			t.Errorf("%s with %q: got an API server: %t", c.path, c.text, got)
+		}
+	}
 }
 
 func TestTotalLossDestroysSecretsButNoSoftware(t *testing.T) {

@@ -83,7 +83,7 @@ list_files() {
     printf '%s\n' "${control_plane_files[@]}"
     list_named_files "${control_plane_files[@]}" ${manifest:+"${manifest%/*}"/*} # such as an audit policy
     printf '%s\n' /var/lib/kubelet/{config.yaml,instance-config.yaml,kubeadm-flags.env,pki/*} /etc/{default,sysconfig}/kubelet \
-        /etc/systemd/system/kubelet.service.d/*.conf
+        /etc/systemd/system/kubelet.service{,.d/*.conf}
 }
 
 # list_named_files FILE... prints the files that the settings in these files name.

@@ -38,7 +38,7 @@ may_run_member() {
 
 # install_host_files DIRECTORY SCHEDULED_HOSTS follows block_start. It stops the supervisor, which must not read half of the files.
 install_host_files() {
-    local path starter=$unit
+    local path starter=$unit filter=()
     unpacked=$1/root
     trap 'rm -rf "${unpacked%/root}"' EXIT
     ! may_run_member || die "etcd has started meanwhile"
@@ -47,20 +47,27 @@ install_host_files() {
 
     [[ $supervisor != kubelet ]] || starter=kubelet
     if [[ $starter ]] && systemctl cat "$starter" &>/dev/null; then systemctl stop "$starter"; fi
-    while IFS='' read -rd '' path; do install_path "$path"; done < <(find "$unpacked" -mindepth 1 -printf '/%P\0')
+    # A run by hand would also write to the destination of the original, and an old job would remove its archives.
+    is_among "$host" "$2" || filter=(! -path '*/etcd-backup/backup.sh' ! -name etcd-backup.service ! -name etcd-backup.timer)
+    while IFS='' read -rd '' path; do install_path "$path"; done < <(find "$unpacked" -mindepth 1 "${filter[@]}" -printf '/%P\0')
 
     systemctl daemon-reload
-    [[ -z $starter ]] || systemctl is-enabled --quiet "$starter" || systemctl enable --quiet "$starter"
+    [[ -z $starter ]] || enable_unit "$starter"
+    if runs_api_server && [[ $api_supervisor == kubelet ]]; then
+        enable_unit kubelet || echo "WARNING: the kubelet cannot be enabled, so the API server will not start"
+    fi
     if is_among "$host" "$2"; then
         systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
         echo "When etcd serves, check that backups work: systemctl start etcd-backup"
     else
-        systemctl disable --quiet --now etcd-backup.timer 2>/dev/null || true # the archive may lack it
-        echo "The backup job is NOT scheduled. If this host needs backups, run install-backup.sh when etcd serves."
+        systemctl disable --quiet --now etcd-backup.timer 2>/dev/null || true # the machine may have come with one
+        echo "The backup job was NOT installed. If this host needs backups, run install-backup.sh when etcd serves."
     fi
     install_tools
     enter_phase stopping
 }
+
+enable_unit() { systemctl is-enabled --quiet "$1" || systemctl enable --quiet "$1"; }
 
 # install_path PATH replaces nothing but etcd's settings on a host without data, which may be the defaults of a package.
 install_path() {

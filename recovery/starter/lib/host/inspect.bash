@@ -13,6 +13,7 @@ inspect_host() {
     report_record
 
     "check_$supervisor"
+    check_api_server
     read_settings
     check_settings
     if is_among "$host" "$@"; then

@@ -62,7 +62,7 @@ says "Removed 1 of" 'm1 has 2 backups with another cluster ID'
 
 # An API server's encryption configuration is found through the Pod's mounts.
 at m1 'mkdir /srv/manifests /srv/outside; echo keys >/srv/outside/enc.yaml
-    printf "%s\n" "- --encryption-provider-config=/etc/inside/enc.yaml" "- mountPath: /etc/inside" "  path: /srv/outside" >/srv/manifests/kube-apiserver.yaml'
+    printf "%s\n" "- kube-apiserver" "- --encryption-provider-config=/etc/inside/enc.yaml" "- mountPath: /etc/inside" "  path: /srv/outside" >/srv/manifests/kube-apiserver.yaml'
 backup 0 'supervisor=kubelet manifest=/srv/manifests/etcd.yaml'
 at m1 "cat $(grep -o '/mnt/small/.*age' <<<"$output")" | age -d -i ~/etcd-backup.key | tar -xO files.tar.gz | tar -tz ./srv/outside/enc.yaml
 

@@ -16,11 +16,14 @@ stop "$all"
 at "$all" 'rm -rf /root/production; mkdir /root/production; cp -a /var/lib/etcd/member /wal/etcd /root/production/'
 lose "$all"
 at "$all" 'systemctl disable --quiet --now etcd etcd-backup.timer
+    tar -cf /root/job.tar -C / opt/etcd-backup/backup.sh etc/systemd/system/etcd-backup.service etc/systemd/system/etcd-backup.timer
     rm -r /etc/etcd /etc/default/etcd /etc/etcd-backup.conf /opt/etcd-backup /etc/systemd/system/etcd-backup.*
     systemctl daemon-reload'
 answers='yes yes' run 0 restore.sh --no-backup-job --age-identity <(cat ~/etcd-backup.key) "m1:$archive"
 says 'will not be scheduled on m1 m2 m3'
-at "$all" '! systemctl is-enabled etcd-backup.timer && ! systemctl is-active etcd-backup.timer' || fail "the job is scheduled"
+at "$all" 'test ! -e /opt/etcd-backup/backup.sh && ! systemctl start etcd-backup && ! systemctl is-active etcd-backup.timer' ||
+    fail "the job is installed"
+at "$all" 'tar -xf /root/job.tar -C /; systemctl daemon-reload' # as if the copy had got the job
 job m1
 at m1 "ls $production" || fail "the copy has removed a backup of production"
 
