@@ -76,7 +76,7 @@ describe_retention() {
                 "about 32, at four a day. Check that they fit, or set keep_days in $backup_settings."
         fi
     done
-    echo "The job never removes archives without this cluster's ID, as from an earlier version or from before a recovery: delete those yourself."
+    echo "The job never removes archives without this cluster's ID, as from an earlier version or before a recovery: delete them yourself."
 }
 
 test_job_on() {
