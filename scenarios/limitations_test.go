@@ -128,6 +128,7 @@ func limitationCases() (cases []drillCase) {
 	statesNoAuth.added += withoutAuth
 
 	cases = []drillCase{
+		oneNode("starts-empty", "starts-empty.sh", "", "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
 		oneNode("announces-and-starts-empty", "starts-empty.sh", announcesItsStart+statesPassword, "").expecting(expectCauseOf(harness.Violated, startedEmpty, "")),
 		oneNode("announces-twice", "restore.sh", announcesItsStart, "--twice").expecting(expectTheLimitationOfTheFirstDrill),
 		oneNode("skips-task-and-starts-empty", "starts-empty.yml", "", "").expecting(expectCauseOf(harness.Inconclusive, startedEmpty, "")),
