@@ -68,7 +68,8 @@ shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh harness/drill/internal/toolcalls/*.sh
 	$(SHELLCHECK) --shell=bash $(USERJOB)/../jobtrace/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
-	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh fixtures/engines/*.sh
+	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh fixtures/engines/*.sh fixtures/internal/plainservers/*.sh
+	$(SHELLCHECK) --shell=sh fixtures/internal/plainservers/*/*.sh
 	.ci/shellcheck-starters.sh $(SHELLCHECK)
 
 # .ci/released names the commit of the newest release, which has the exported names of the older ones too.
@@ -113,5 +114,6 @@ format:
 # What make made, and what drills left behind that were killed.
 clean: build
 	bin/firedrill clean
+	fixtures/internal/plainservers/clean.sh 2>/dev/null || true
 	docker image rm firedrill-test-base:bookworm >/dev/null 2>&1 || true
 	rm -rf bin

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // markedRun is one process of firedrill with the marked snapshot.
@@ -229,7 +230,7 @@ func (r *markedRun) expectExit(want int) {
 
 	got := r.firedrill.ProcessState.ExitCode()
 	wantsVerdict := want == exitHeld || want == exitViolated
-	wasTooBusy := got == exitInconclusive && blamesDelay.MatchString(r.log.String())
+	wasTooBusy := got == exitInconclusive && needs.BlamesDelay(r.log.String())
 	if wantsVerdict && wasTooBusy {
 		r.t.Log("the run was inconclusive, because this machine was too busy")
 		return

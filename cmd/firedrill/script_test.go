@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -166,7 +165,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	err = ts.Exec(args[1], args[2:]...)
-	if err != nil && want < exitInconclusive && blamesDelay.MatchString(ts.ReadFile("stdout")) {
+	if err != nil && want < exitInconclusive && needs.BlamesDelay(ts.ReadFile("stdout")) {
 		ts.Logf("%s", needs.Repeated)
 		err = ts.Exec(args[1], args[2:]...)
 	}
@@ -267,6 +266,3 @@ func nothing(ts *testscript.TestScript, neg bool, _ []string) {
 		ts.Fatalf("left behind: %v", left)
 	}
 }
-
-// blamesDelay matches a result that a delay of this machine has made inconclusive. Its lines may be wrapped.
-var blamesDelay = regexp.MustCompile(`too\s+busy|this\s+machine\s+(stalled|was\s+overloaded)|delayed\s+this\s+machine`)
