@@ -18,8 +18,8 @@ var (
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*` + beforeValue + `).+`)
 )
 
-// WithoutValues masks the literal values that shell text assigns outside functions, whatever the names of the variables are.
-// The variables and commands in a value stay, and so does an assignment that applies to one command. Each line keeps its number.
+// WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. The variables and
+// commands in a value stay, and so do local variables, and an assignment that applies to one known program. Each line keeps its number.
 func WithoutValues(script string) string {
 	script = commentedAssignment.ReplaceAllString(script, "${1}"+mask)
 	tree, err := shellscan.Parse("", script)
@@ -30,14 +30,18 @@ func WithoutValues(script string) string {
 	var values []span
 	syntax.Walk(tree, func(node syntax.Node) bool {
 		switch n := node.(type) {
-		case *syntax.FuncDecl:
-			return false
+		case *syntax.Stmt:
+			if call, ok := n.Cmd.(*syntax.CallExpr); ok && len(call.Args) > 0 && call.Args[0].Lit() == "read" {
+				values = append(values, inputsIn(n)...)
+			}
 		case *syntax.CallExpr:
-			if len(n.Args) == 0 {
+			if len(n.Assigns) > 0 && !callsKnownProgram(n) { // the shell takes the second word of an unquoted value for a program
 				values = append(values, assignedLiterals(script, n.Assigns)...)
 			}
 		case *syntax.DeclClause:
-			values = append(values, assignedLiterals(script, n.Args)...)
+			if n.Variant.Value != "local" {
+				values = append(values, assignedLiterals(script, n.Args)...)
+			}
 		case *syntax.ParamExp:
 			if n.Exp != nil && n.Exp.Word != nil && (n.Exp.Op == syntax.AssignUnset || n.Exp.Op == syntax.AssignUnsetOrNull) {
 				values = append(values, literalsIn(n.Exp.Word.Parts)...)
@@ -47,13 +51,40 @@ func WithoutValues(script string) string {
 	})
 
 	slices.SortFunc(values, func(a, b span) int { return b.start - a.start })
-	for _, v := range values {
+	for _, v := range slices.Compact(values) {
 		if value := script[v.start:v.end]; value != "" {
 			lineBreaks := strings.Repeat("\n", strings.Count(value, "\n"))
 			script = script[:v.start] + mask + lineBreaks + script[v.end:]
 		}
 	}
 	return script
+}
+
+func callsKnownProgram(call *syntax.CallExpr) bool {
+	var argv []string
+	for _, word := range call.Args {
+		argv = append(argv, word.Lit())
+	}
+	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool { return !c.Is(shellscan.Other) })
+}
+
+// inputsIn returns the literal text of the here-documents and here-strings in a command.
+func inputsIn(command syntax.Node) (found []span) {
+	syntax.Walk(command, func(node syntax.Node) bool {
+		redirect, ok := node.(*syntax.Redirect)
+		switch {
+		case ok && redirect.Op == syntax.WordHdoc:
+			found = append(found, literalsIn(redirect.Word.Parts)...)
+		case ok && redirect.Hdoc != nil:
+			end := redirect.Hdoc.End() // after the delimiter
+			delimiterLine := int(end.Offset()-end.Col()) + 1
+			for _, s := range literalsIn(redirect.Hdoc.Parts) {
+				found = append(found, span{start: s.start, end: max(s.start, min(s.end, delimiterLine))})
+			}
+		}
+		return true
+	})
+	return found
 }
 
 // assignedLiterals returns the literal parts of the values that a command assigns.
@@ -97,6 +128,8 @@ func literalsIn(parts []syntax.WordPart) (found []span) {
 			found = append(found, span{start: start, end: end - 1})
 		case *syntax.DblQuoted:
 			found = append(found, literalsIn(p.Parts)...)
+		case *syntax.CmdSubst:
+			found = append(found, inputsIn(p)...)
 		case *syntax.ParamExp:
 			if p.Exp != nil && p.Exp.Word != nil && (p.Exp.Op == syntax.DefaultUnset || p.Exp.Op == syntax.DefaultUnsetOrNull) {
 				found = append(found, literalsIn(p.Exp.Word.Parts)...)

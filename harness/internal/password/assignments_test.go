@@ -15,6 +15,13 @@ func TestWithoutValues(t *testing.T) {
 		"A='one\r\ntwo'\r\nB=three\r\n":             "A='***\n'\r\nB=***\n",
 		"export A='a key that\nwas cut":             "export A=***",
 		`ETCDCTL_API=3 etcdctl get a=b`:             `ETCDCTL_API=3 etcdctl get a=b`,
+		"A=$(cat <<'EOF'\none\ntwo\nEOF\n)\nls":     "A=$(cat <<'EOF'\n***\n\nEOF\n)\nls",
+		"read -r -d '' A <<EOF\none $B\nEOF\nls":    "read -r -d '' A <<EOF\n***$B***\nEOF\nls",
+		"read A <<-EOF\n\tone\n\tEOF\nls":           "read A <<-EOF\n***\n\tEOF\nls",
+		"read A <<EOF\r\none\r\ntwo\r\nEOF\r\nls":   "read A <<EOF\r\n***\n\nEOF\r\nls",
+		`read A <<<one`:                             `read A <<<***`,
+		`A=one word`:                                `A=*** word`,
+		`load() { export A=one; B=two; }`:           `load() { export A=***; B=***; }`,
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
