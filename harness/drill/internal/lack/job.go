@@ -66,13 +66,22 @@ func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
 	if missedMount || notMounted.MatchString(printed) {
 		return "your mounts"
 	}
-	if m := inaccessible.FindStringSubmatch(printed); m != nil && fault.ExitCode != exitNotFound && !isOutput(job, m[1]+m[2]) {
-		return m[1] + m[2] + " as your nodes may have it"
+	if m := inaccessible.FindStringSubmatch(printed); m != nil && fault.ExitCode != exitNotFound {
+		if file := m[1] + m[2]; !isOutput(job, file) || !missesInput(fault, printed) {
+			return file + " as your nodes may have it"
+		}
 	}
 	if job.Delivered == 0 && fault.Failed && printed == "" && slices.ContainsFunc(shellscan.Calls(fault.Text), shellscan.Call.Answers) {
 		return "your earlier backups, or something else that the job tests for"
 	}
 	return ""
+}
+
+// missesInput reports whether a command did not find a file that it reads. If it writes the file, then the directory is missing.
+func missesInput(fault harness.TracedCommand, printed string) bool {
+	needsDirectory := traced.SavesSnapshot(fault) || strings.Contains(printed, "cannot create") ||
+		slices.ContainsFunc(shellscan.Calls(fault.Text), func(c shellscan.Call) bool { return c.Program == "cd" || c.Output == shellscan.Saved })
+	return !needsDirectory && strings.Contains(strings.ToLower(printed), "no such file")
 }
 
 // isOutput reports whether a job would have to create a file itself: a database, a temporary file, or one among its backups.

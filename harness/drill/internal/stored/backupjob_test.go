@@ -40,6 +40,9 @@ func TestAJobIsJudgedByItsFailedCommandsWhateverItsStatus(t *testing.T) {
 		"a file that it reads":   {script{failed(". $conf", "/etc/save.conf: No such file or directory\n")}, nil, "/etc/save.conf"},
 		"an owner":               {script{failed("cat $key", "cat: /etc/save.key: Permission denied\n")}, nil, "/etc/save.key"},
 		"a directory for a file": {script{failed("date", "/var/log/save.log: Is a directory\n")}, nil, "/var/log/save.log"},
+		"a staging directory":    {script{failed("etcdctl snapshot save $db", "open /opt/staging/a.db.part: no such file or directory\n")}, nil, "/opt/staging"},
+		"a directory of backups": {script{failed("cd $dir", "cd: /srv/saved/daily: No such file or directory\n")}, nil, "/srv/saved/daily"},
+		"a backup's owner":       {script{save, failed("gzip $db", "gzip: /srv/saved/a.db: Permission denied\n")}, nil, "/srv/saved/a.db"},
 		"a mount":                {script{failed("mountpoint -q /backup", "")}, nil, "your mounts"},
 		"earlier backups":        {script{failed("ls /srv/saved | grep -q db", "")}, nil, "earlier backups"},
 

@@ -185,6 +185,16 @@ func (s Script) Obstacles() (ending, tested Script) {
 	return ending, tested
 }
 
+// Errors returns the commands that failed, unless the script ignored that, or repeated them with success.
+func (s Script) Errors() (failed Script) {
+	for i, c := range s {
+		if isError(c) && !s.IsIgnored(i) && !s[i+1:].repeats(c) {
+			failed = append(failed, c)
+		}
+	}
+	return failed
+}
+
 // repeats reports whether s, the commands after a failed one, run it again with success.
 func (s Script) repeats(failed harness.TracedCommand) bool {
 	return slices.ContainsFunc(s, func(c harness.TracedCommand) bool {

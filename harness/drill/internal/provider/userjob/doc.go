@@ -121,7 +121,7 @@
 //
 // Unless the job exits with status 0 and removes old backups in each location, the drill repeats that run with tracing. The check is
 // inconclusive if the job stopped early: a command failed, or did not find a program or a file, and a later command that may prune
-// never ran.
+// never ran. So it is if the job did not prune, and called a missing program.
 //
 // # The run in an outage
 //

@@ -28,6 +28,10 @@ func (r Run) StoppedEarly(exitCode int, pruned bool) bool {
 		return true
 	}
 
+	if !pruned && slices.ContainsFunc(traced.Script(commands).Errors(), failedToPrune) {
+		return true
+	}
+
 	var skipped []shellscan.Call
 	if slices.ContainsFunc(ending, matters) {
 		skipped = r.skippedAfter(commands[len(commands)-1], true)
@@ -38,6 +42,14 @@ func (r Run) StoppedEarly(exitCode int, pruned bool) bool {
 		}
 	}
 	return slices.ContainsFunc(skipped, mayPrune)
+}
+
+// exitNotFound is the status of a program that the shell did not find.
+const exitNotFound = 127
+
+// failedToPrune reports whether a failed command may itself be the pruning. A missing program could have done anything.
+func failedToPrune(c harness.TracedCommand) bool {
+	return c.ExitCode == exitNotFound && !traced.Notifies(c)
 }
 
 // skippedAfter returns the calls that follow a command in the scripts, and never ran. Unless the run ended at that command, they
