@@ -212,7 +212,7 @@ func reasonOf(run *results.Run) string {
 		return firstReason(run.Rehearsal.Findings, run.Verdict(), false)
 	case run.Sweep != nil:
 		return firstReason(findingsOf(run.Sweep), run.Verdict(), false)
-	case run.Drill.Cause != nil:
+	case run.Drill.Cause != nil && run.Verdict() == harness.Violated: // otherwise it is only a possibility
 		return run.Drill.Cause.Text
 	}
 	return firstReason(run.Drill.Findings, run.Verdict(), run.Drill.Strict)

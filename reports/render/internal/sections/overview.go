@@ -84,7 +84,7 @@ func outcomeCell(o Outcome, reservations string) string {
 	}
 	if r.Verdict != harness.Held {
 		why := cmp.Or(r.Diagnosis, because(r.Verdict, decisiveOf(r)))
-		if r.Cause != nil {
+		if r.Cause != nil && r.Verdict == harness.Violated { // otherwise it is only a possibility
 			why = r.Cause.Text
 		}
 		parts = append(parts, words.Clip(why, maxOutcomeLetters))
