@@ -8,6 +8,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -22,6 +23,22 @@ func limitation(ev *harness.Evidence, verdict harness.Verdict) *excuse {
 		}
 	}
 	return nil
+}
+
+// withoutPass keeps a limitation that prevents a pass in the findings of a violated drill, although it excuses nothing there.
+// `firedrill status` evaluates these findings again, with limits that may allow the violation.
+func withoutPass(ev *harness.Evidence, findings []harness.Finding) []harness.Finding {
+	doubt := slices.IndexFunc(ev.Limitations, func(l harness.Limitation) bool { return l.PreventsPass })
+	completed := slices.IndexFunc(findings, func(f harness.Finding) bool {
+		return f.Check == (check.ProcedureCompleted{}).Name() && f.Verdict == harness.Held
+	})
+	if doubt < 0 || completed < 0 {
+		return findings
+	}
+	findings = slices.Clone(findings)
+	findings[completed].Verdict = harness.Inconclusive
+	findings[completed].Detail = "the recovery could not be fully tested, because " + ev.Limitations[doubt].Reason
+	return findings
 }
 
 func mayExplain(ev *harness.Evidence, l harness.Limitation) bool {

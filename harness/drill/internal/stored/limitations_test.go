@@ -49,6 +49,23 @@ func TestALimitationExcusesOnlyWhatItCanExplain(t *testing.T) {
 	}
 }
 
+func TestADoubtfulDrillCannotPassWithALongerRTO(t *testing.T) {
+	ev := &harness.Evidence{Limitations: []harness.Limitation{{PreventsPass: true, Terms: []string{"user not found"}}}}
+	ev.Procedure.Completed = true
+	findings := withoutPass(ev, withExcuse(ev, []harness.Finding{
+		{Check: "procedure-completed", Kind: harness.Promise, Verdict: harness.Held},
+		{Check: "outage-within-limit", Kind: harness.Promise, Verdict: harness.Violated},
+	}))
+	if got := harness.Judge(findings, false); got != harness.Violated {
+		t.Errorf("got %v, want violated", got)
+	}
+
+	findings[1].Verdict = harness.Held
+	if got := harness.Judge(findings, false); got != harness.Inconclusive {
+		t.Errorf("with a longer RTO: got %v, want inconclusive", got)
+	}
+}
+
 func TestAMissingKeyExplainsOnlyAFailureThatDependsOnARead(t *testing.T) {
 	read := harness.StepRecord{Place: "r.sh:1", Command: "etcdctl get /seed", Outcome: harness.StepSucceeded, Looks: true}
 	failedRead := harness.StepRecord{Place: "r.sh:1", Command: "etcdctl get /seed", Outcome: harness.StepFailed, Looks: true}

@@ -161,6 +161,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	if e != nil && e.isLimitation && report.Verdict == harness.Inconclusive {
 		report.Cause = possibleCause(ev, reportOf(found))
 	}
+	report.Findings = withoutPass(ev, report.Findings)
 	return report, nil
 }
 
