@@ -103,7 +103,7 @@
 //     the import asks them, and a drill without authentication lists that under `assumed`.
 //
 // The same applies to a unit that runs a shell in ExecStart= or ExecStartPost=. Its data directory exists, and is empty.
-// There a failed look-up prevents a pass only if one of the node's files has a command that enables authentication.
+// There a failed look-up allows a pass if the script ignores that call, as with `|| true`, and no file enables authentication.
 // A shell in ExecStartPre= gets no such start, because it may refuse one on purpose. That is listed under `assumed`, and a
 // failure for lack of a user or a role is inconclusive.
 //

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -33,10 +34,25 @@ var missingSetup = []string{
 
 const sayWhetherAuth = "Set `auth` in cluster.yaml to what your etcd has: none, password or certificate."
 
-// mayEnableAuth reports whether a member's setup could enable authentication. A step that did not run cannot be observed, and an
-// image's entrypoint is not among the files.
-func mayEnableAuth(m layout.Member) bool {
-	return m.Container != nil || slices.ContainsFunc(m.Files, func(f layout.File) bool { return enablesAuth.MatchString(string(f.Content)) })
+// onlyNotifies reports whether a member's setup does not depend on a server: its files name that server only in calls that ignore
+// a failure and the response, and none enables authentication. A step that did not run cannot be observed, and an image's
+// entrypoint is not among the files.
+func onlyNotifies(m layout.Member, server string) bool {
+	var calls []shellscan.Call
+	for _, f := range m.Files {
+		text := string(f.Content)
+		if enablesAuth.MatchString(text) {
+			return false
+		}
+		if strings.Contains(text, server) {
+			calls = append(calls, shellscan.Calls(text)...)
+		}
+	}
+	calls = slices.DeleteFunc(calls, func(c shellscan.Call) bool { return !strings.Contains(c.Text, server) })
+	matters := func(c shellscan.Call) bool {
+		return !c.Ignored || (c.Output != shellscan.Shown && c.Output != shellscan.Discarded)
+	}
+	return m.Container == nil && len(calls) > 0 && !slices.ContainsFunc(calls, matters)
 }
 
 // recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.
@@ -49,15 +65,18 @@ func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host, mayLac
 
 	m := p.layoutOf(h.Name())
 	failure := ""
-	if server := p.missingServer(m, attempts); server != "" {
-		failure = "could not reach " + server
+	matters := true
+	if servers := p.missingServers(m, attempts); len(servers) > 0 {
+		at := slices.IndexFunc(servers, func(server string) bool { return !onlyNotifies(m, server) })
+		matters = at >= 0
+		failure = "could not reach " + servers[max(at, 0)]
 	} else if message := missingSecretError(ctx, h, m); message != "" {
 		failure = fmt.Sprintf("printed the error %q", message)
 	}
 
 	problem := fmt.Sprintf("the %s on %s %s at its first start", p.setupProgram(), m.Hostname, failure)
 	switch {
-	case failure != "" && mayLackAuth && mayEnableAuth(m):
+	case failure != "" && mayLackAuth && matters:
 		p.recordIncompleteSetup(problem+", and left authentication off", missingSetup...)
 		p.site.Recorder.AddNote("", "", sayWhetherAuth)
 	case failure != "":
@@ -102,9 +121,9 @@ func (p *Provider) recordUnusedAccounts(ctx context.Context, h harness.Host) err
 	return nil
 }
 
-// missingServer returns the first name or address in a host's realhost.UnreachedLog that its setup may need, or "". It ignores
+// missingServers returns the names and addresses in a host's realhost.UnreachedLog that its setup may need. It ignores
 // other services, such as dockerd, and the members, for which both etcd and its scripts wait.
-func (p *Provider) missingServer(m layout.Member, attempts string) string {
+func (p *Provider) missingServers(m layout.Member, attempts string) (servers []string) {
 	own := append([]string{"localhost"}, p.site.Hosts.Addresses()...)
 	for _, host := range p.layout.Hosts() {
 		own = append(own, host.Names()...)
@@ -118,11 +137,11 @@ func (p *Provider) missingServer(m layout.Member, attempts string) string {
 	for line := range strings.Lines(attempts) {
 		target, service, _ := strings.Cut(strings.TrimSpace(line), " ")
 		isOwn := slices.ContainsFunc(own, func(name string) bool { return strings.EqualFold(name, target) })
-		if !isOwn && (service == "" || service == m.Unit) {
-			return target
+		if !isOwn && (service == "" || service == m.Unit) && !slices.Contains(servers, target) {
+			servers = append(servers, target)
 		}
 	}
-	return ""
+	return servers
 }
 
 // missingSecretError returns the error about a missing secret in the log of etcd's container, or "". The agent cannot observe

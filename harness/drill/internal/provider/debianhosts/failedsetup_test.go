@@ -36,6 +36,23 @@ func TestAMissingServerOnlyExplainsMissingSetupUnlessAuthenticationIsInDoubt(t *
 	}
 }
 
+func TestOnlyAnIgnoredCallIsANotification(t *testing.T) {
+	for script, want := range map[string]bool{
+		"curl http://vault.invalid/started || true":              true,
+		"curl http://vault.invalid/started >/dev/null || :":      true,
+		"curl http://vault.invalid/setup | sh || true":           false,
+		"curl http://vault.invalid/setup >setup || true":         false,
+		"curl http://vault.invalid/ready && /opt/setup":          false,
+		"/usr/local/bin/setup || true":                           false,
+		"curl http://vault.invalid || true; etcdctl auth enable": false,
+	} {
+		m := layout.Member{Files: []layout.File{{Path: "/opt/start", Content: []byte(script)}}}
+		if got := onlyNotifies(m, "vault.invalid"); got != want {
+			t.Errorf("%s: got %v, want %v", script, got, want)
+		}
+	}
+}
+
 func TestAMissingSecretIsFoundInTheLog(t *testing.T) {
 	m := layout.Member{Container: &layout.Container{Name: "kv"}}
 	for log, want := range map[string]string{
