@@ -31,7 +31,7 @@ func (p *Provider) recordDepartures() {
 		}
 	}
 	if p.layout.Members[0].Manifest != "" && p.layout.Kubernetes == nil {
-		recorder.AddAssumption("a simulated kubelet")
+		recorder.AddAssumption("a simulated kubelet, and dummies of kubeadm's usual files")
 	}
 	if e := p.layout.Endpoint(); e != nil && e.OnlyWhileReady {
 		recorder.AddAssumption("a kube-vip that serves %s whenever an API server is ready", e)
