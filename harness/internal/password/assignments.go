@@ -14,6 +14,8 @@ const beforeValue = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-\w+)*
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
+	// echoedAssignment matches a line of `set -x`. A quoted value may continue on further lines.
+	echoedAssignment = lazyregexp.New(`(?m)^(\++ ` + beforeValue + `)(?:'[^']*'(?:\\'|'[^']*')*$|.*)`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*` + beforeValue + `).+`)
 )
@@ -58,6 +60,17 @@ func WithoutValues(script string) string {
 		}
 	}
 	return script
+}
+
+// withoutEchoedValues masks the assignments that `set -x` has printed. The output does not show whether they come from a sourced file.
+func withoutEchoedValues(output string) string {
+	if !strings.Contains(output, "+ ") {
+		return output
+	}
+	return echoedAssignment.ReplaceAllStringFunc(output, func(echo string) string {
+		depth, command, _ := strings.Cut(echo, " ")
+		return depth + " " + WithoutValues(command)
+	})
 }
 
 func callsKnownProgram(call *syntax.CallExpr) bool {

@@ -29,3 +29,16 @@ func TestWithoutValues(t *testing.T) {
 		}
 	}
 }
+
+func TestSetXShowsNoAssignedValue(t *testing.T) {
+	for output, want := range map[string]string{
+		"+ . ./.env\n++ BACKUP_ID=one\n++ export B=two\n+ ls /srv\n": "+ . ./.env\n++ BACKUP_ID=***\n++ export B=***\n+ ls /srv\n",
+		"++ A='one\ntwo'\n+ ls\n":                                    "++ A='***\n'\n+ ls\n",
+		"+ ETCDCTL_API=3 etcdctl get a\n":                            "+ ETCDCTL_API=3 etcdctl get a\n",
+		"+ A=it's\nError: no leader\n":                               "+ A=***\nError: no leader\n",
+	} {
+		if got := new(Masker).Text(output); got != want {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
+	}
+}

@@ -97,7 +97,7 @@ func (m *Masker) Text(text string) string {
 			m.learn(line)
 		}
 	}
-	return m.replace(text)
+	return withoutEchoedValues(m.replace(text))
 }
 
 // Known returns a text without the passwords that are remembered. It is much faster than Text.
