@@ -14,8 +14,6 @@ const beforeValue = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-\w+)*
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
-	// echoedAssignment matches a line of `set -x`. A quoted value may continue on further lines.
-	echoedAssignment = lazyregexp.New(`(?m)^(\++ ` + beforeValue + `)(?:'[^']*'(?:\\'|'[^']*')*$|.*)`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*` + beforeValue + `).+`)
 )
@@ -52,33 +50,27 @@ func WithoutValues(script string) string {
 		return true
 	})
 
-	slices.SortFunc(values, func(a, b span) int { return b.start - a.start })
-	for _, v := range slices.Compact(values) {
-		if value := script[v.start:v.end]; value != "" {
-			lineBreaks := strings.Repeat("\n", strings.Count(value, "\n"))
-			script = script[:v.start] + mask + lineBreaks + script[v.end:]
+	slices.SortFunc(values, func(a, b span) int { return a.start - b.start })
+	var masked strings.Builder
+	done := 0
+	for _, v := range values {
+		if v.start < done || v.start >= v.end {
+			continue
 		}
+		masked.WriteString(script[done:v.start] + mask + strings.Repeat("\n", strings.Count(script[v.start:v.end], "\n")))
+		done = v.end
 	}
-	return script
+	return masked.String() + script[done:]
 }
 
-// withoutEchoedValues masks the assignments that `set -x` has printed. The output does not show whether they come from a sourced file.
-func withoutEchoedValues(output string) string {
-	if !strings.Contains(output, "+ ") {
-		return output
-	}
-	return echoedAssignment.ReplaceAllStringFunc(output, func(echo string) string {
-		depth, command, _ := strings.Cut(echo, " ")
-		return depth + " " + WithoutValues(command)
-	})
-}
-
+// callsKnownProgram also accepts a program that a variable names.
 func callsKnownProgram(call *syntax.CallExpr) bool {
 	var argv []string
 	for _, word := range call.Args {
 		argv = append(argv, word.Lit())
 	}
-	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool { return !c.Is(shellscan.Other) })
+	isKnown := func(c shellscan.Call) bool { return !c.Is(shellscan.Other) }
+	return len(argv) > 0 && (argv[0] == "" || slices.ContainsFunc(shellscan.Of(argv), isKnown))
 }
 
 // inputsIn returns the literal text of the here-documents and here-strings in a command.
@@ -92,7 +84,7 @@ func inputsIn(command syntax.Node) (found []span) {
 			end := redirect.Hdoc.End() // after the delimiter
 			delimiterLine := int(end.Offset()-end.Col()) + 1
 			for _, s := range literalsIn(redirect.Hdoc.Parts) {
-				found = append(found, span{start: s.start, end: max(s.start, min(s.end, delimiterLine))})
+				found = append(found, span{start: s.start, end: min(s.end, delimiterLine)})
 			}
 		}
 		return true

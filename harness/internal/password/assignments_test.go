@@ -20,25 +20,13 @@ func TestWithoutValues(t *testing.T) {
 		"read A <<-EOF\n\tone\n\tEOF\nls":           "read A <<-EOF\n***\n\tEOF\nls",
 		"read A <<EOF\r\none\r\ntwo\r\nEOF\r\nls":   "read A <<EOF\r\n***\n\nEOF\r\nls",
 		`read A <<<one`:                             `read A <<<***`,
+		`A=3 $CTL get`:                              `A=3 $CTL get`,
 		`A=one word`:                                `A=*** word`,
 		`load() { export A=one; B=two; }`:           `load() { export A=***; B=***; }`,
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
 			t.Errorf("%q: got %q, want %q", script, got, want)
-		}
-	}
-}
-
-func TestSetXShowsNoAssignedValue(t *testing.T) {
-	for output, want := range map[string]string{
-		"+ . ./.env\n++ BACKUP_ID=one\n++ export B=two\n+ ls /srv\n": "+ . ./.env\n++ BACKUP_ID=***\n++ export B=***\n+ ls /srv\n",
-		"++ A='one\ntwo'\n+ ls\n":                                    "++ A='***\n'\n+ ls\n",
-		"+ ETCDCTL_API=3 etcdctl get a\n":                            "+ ETCDCTL_API=3 etcdctl get a\n",
-		"+ A=it's\nError: no leader\n":                               "+ A=***\nError: no leader\n",
-	} {
-		if got := new(Masker).Text(output); got != want {
-			t.Errorf("%q: got %q, want %q", output, got, want)
 		}
 	}
 }

@@ -46,9 +46,10 @@ type Stream struct {
 	Masker *Masker
 
 	keyData *lazyregexp.Regexp // matches the next line of a private key; nil outside of one
+	echo    echoFilter
 }
 
-// Line is like Masker.Text for the next line. It also masks a private key that began on an earlier line.
+// Line is like Masker.Text for the next line. It also masks a private key or an echoed value that began on an earlier line.
 func (s *Stream) Line(line string) string {
 	switch {
 	case beginsKey.MatchString(line):
@@ -65,5 +66,10 @@ func (s *Stream) Line(line string) string {
 	default:
 		s.keyData = nil
 	}
-	return s.Masker.Text(line)
+	masked := s.Masker.Text(line) // it must learn from the whole line
+	if s.echo.inValue {
+		return s.Masker.Text(s.echo.line(line))
+	}
+	s.echo.line(line)
+	return masked
 }

@@ -3,6 +3,7 @@ package workstation
 import (
 	"bytes"
 	"cmp"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
@@ -20,11 +21,14 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 		t.sourced.Store(location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File, true)
 	}
 
-	if masked := password.WithoutValues(e.text); masked != e.text || !shellscan.Runs(e.text) {
-		t.hidden.assignment = masked
-		e.text = masked
-		e.expanded = ""
+	runsProgram := shellscan.Runs(e.text) && !strings.HasPrefix(e.text, ": ") // as in : "${NAME:=VALUE}"
+	e.text = password.WithoutValues(e.text)
+	if runsProgram { // its output may have an error
+		e.expanded = password.WithoutValues(e.expanded)
+		return
 	}
+	t.hidden.assignment = e.text
+	e.expanded = ""
 }
 
 // hiddenValue keeps `set -x` from printing the value of the assignment that runs.

@@ -1,0 +1,31 @@
+package password
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestSetXShowsNoAssignedValue(t *testing.T) {
+	for output, want := range map[string]string{
+		"+ . ./.env\n++ BACKUP_ID=one\n++ export B=two\n+ ls /srv": "+ . ./.env\n++ BACKUP_ID=***\n++ export B=***\n+ ls /srv",
+		"++ A='one\ntwo\nthree'\nError: no leader":                 "++ A=***\n***\n***\nError: no leader",
+		"++ export 'A=one\ntwo'\n+ ls":                             "++ export A=***\n***\n+ ls",
+		"++ A='it'\\''s'\nError: no leader":                        "++ A=***\nError: no leader",
+		"+ A=it's\nError: no leader":                               "+ A=***\nError: no leader",
+		"+ A=two words":                                            "+ A=***",
+		"+ ETCDCTL_API=3 etcdctl get a":                            "+ ETCDCTL_API=3 etcdctl get a",
+	} {
+		if got := new(Masker).Text(output); got != want || new(Masker).Text(got) != got {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
+
+		stream := Stream{Masker: new(Masker)}
+		var lines []string
+		for line := range strings.SplitSeq(output, "\n") {
+			lines = append(lines, stream.Line(line))
+		}
+		if got := strings.Join(lines, "\n"); got != want {
+			t.Errorf("%q, line by line: got %q, want %q", output, got, want)
+		}
+	}
+}
