@@ -80,7 +80,10 @@ func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
 // missesInput reports whether a command did not find a file that it reads. If it writes the file, then the directory is missing.
 func missesInput(fault harness.TracedCommand, printed string) bool {
 	needsDirectory := traced.SavesSnapshot(fault) || strings.Contains(printed, "cannot create") ||
-		slices.ContainsFunc(shellscan.Calls(fault.Text), func(c shellscan.Call) bool { return c.Program == "cd" || c.Output == shellscan.Saved })
+		slices.ContainsFunc(shellscan.Calls(fault.Text), func(c shellscan.Call) bool {
+			failedToRedirect := c.Output == shellscan.Saved && !strings.Contains(printed, c.Program+": ")
+			return c.Program == "cd" || failedToRedirect
+		})
 	return !needsDirectory && strings.Contains(strings.ToLower(printed), "no such file")
 }
 

@@ -47,6 +47,7 @@ func TestAJobIsJudgedByItsFailedCommandsWhateverItsStatus(t *testing.T) {
 		"earlier backups":        {script{failed("ls /srv/saved | grep -q db", "")}, nil, "earlier backups"},
 
 		"a file that it should have written": {script{save, badCopy}, nil, ""},
+		"a misspelled file that it packs":    {script{save, failed("gzip -c $db >/srv/saved/a.gz", "gzip: /tmp/b.db: No such file or directory\n")}, nil, ""},
 		"a directory that exists":            {script{failed("mkdir /srv/new", "mkdir: cannot create directory '/srv/new': File exists\n")}, nil, ""},
 		"a notification before the mistake":  {script{ping, badSave}, monitor, ""},
 		"a notification after the mistake":   {script{save, badCopy, ping}, monitor, ""},

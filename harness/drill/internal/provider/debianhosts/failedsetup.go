@@ -21,6 +21,7 @@ var (
 	missingSecret = lazyregexp.New(`(?i)/secrets/[\w./-]+'?: no such file`)
 	failedStatus  = lazyregexp.New(` ; code=\w+ ; status=[1-9]`)
 	hostWord      = lazyregexp.New(`[\w.-]+`)
+	writesFile    = lazyregexp.New(`^(-[A-Za-z]*[oO]|--output|--remote-name)`) // the options of curl
 	// enablesAuth matches the call in etcdctl, in etcd's HTTP API and in its client libraries.
 	enablesAuth = lazyregexp.New(`(?i)auth[\W_]*enable|enable[\W_]*auth`)
 )
@@ -38,21 +39,38 @@ const sayWhetherAuth = "Set `auth` in cluster.yaml to what your etcd has: none, 
 // a failure and the response, and none enables authentication. A step that did not run cannot be observed, and an image's
 // entrypoint is not among the files.
 func onlyNotifies(m layout.Member, server string) bool {
-	var calls []shellscan.Call
+	isNamed := false
 	for _, f := range m.Files {
 		text := string(f.Content)
 		if enablesAuth.MatchString(text) {
 			return false
 		}
-		if strings.Contains(text, server) {
-			calls = append(calls, shellscan.Calls(text)...)
+		if !strings.Contains(text, server) {
+			continue
+		}
+		calls := shellscan.Calls(text)
+		for i, c := range calls {
+			if !strings.Contains(c.Text, server) {
+				continue
+			}
+			isNamed = true
+			guardsMore := i+1 < len(calls) && calls[i+1].Ignored // as in A && B || true
+			if !c.Ignored || guardsMore || keepsResponse(c) {
+				return false
+			}
 		}
 	}
-	calls = slices.DeleteFunc(calls, func(c shellscan.Call) bool { return !strings.Contains(c.Text, server) })
-	matters := func(c shellscan.Call) bool {
-		return !c.Ignored || (c.Output != shellscan.Shown && c.Output != shellscan.Discarded)
+	return isNamed && m.Container == nil
+}
+
+// keepsResponse is false only for a call of curl that shows or discards the response.
+func keepsResponse(c shellscan.Call) bool {
+	for i, arg := range c.Args {
+		if writesFile.MatchString(arg) && !slices.Equal(c.Args[i+1:min(i+2, len(c.Args))], []string{"/dev/null"}) {
+			return true
+		}
 	}
-	return m.Container == nil && len(calls) > 0 && !slices.ContainsFunc(calls, matters)
+	return c.Program != "curl" || (c.Output != shellscan.Shown && c.Output != shellscan.Discarded)
 }
 
 // recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.

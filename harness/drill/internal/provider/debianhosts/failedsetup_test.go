@@ -38,13 +38,17 @@ func TestAMissingServerOnlyExplainsMissingSetupUnlessAuthenticationIsInDoubt(t *
 
 func TestOnlyAnIgnoredCallIsANotification(t *testing.T) {
 	for script, want := range map[string]bool{
-		"curl http://vault.invalid/started || true":              true,
-		"curl http://vault.invalid/started >/dev/null || :":      true,
-		"curl http://vault.invalid/setup | sh || true":           false,
-		"curl http://vault.invalid/setup >setup || true":         false,
-		"curl http://vault.invalid/ready && /opt/setup":          false,
-		"/usr/local/bin/setup || true":                           false,
-		"curl http://vault.invalid || true; etcdctl auth enable": false,
+		"curl http://vault.invalid/started || true":               true,
+		"curl http://vault.invalid/started >/dev/null || :":       true,
+		"curl http://vault.invalid/setup | sh || true":            false,
+		"curl http://vault.invalid/setup >setup || true":          false,
+		"curl http://vault.invalid/ready && /opt/setup":           false,
+		"curl -so /dev/null http://vault.invalid || true":         true,
+		"curl -so /tmp/s http://vault.invalid || true; sh /tmp/s": false,
+		"wget http://vault.invalid/s || true; sh s":               false,
+		"curl http://vault.invalid && /opt/setup || true":         false,
+		"/usr/local/bin/setup || true":                            false,
+		"curl http://vault.invalid || true; etcdctl auth enable":  false,
 	} {
 		m := layout.Member{Files: []layout.File{{Path: "/opt/start", Content: []byte(script)}}}
 		if got := onlyNotifies(m, "vault.invalid"); got != want {
