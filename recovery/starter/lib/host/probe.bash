@@ -54,8 +54,9 @@ observe() {
     if [[ $result == [25]0[03] ]] && ! is_database_open; then
         other_data=yes conflict="etcd answers at $endpoint, but does not use the data in $data_dir: correct data_dir"
     fi
-    if [[ $is_empty_host && $state != stopped ]]; then # the etcd that runs is not a member
-        state=empty conflict='' metrics='' other_data=''
+    # An etcd that answers from other data may be a member whose files were deleted.
+    if [[ $is_empty_host && $state != stopped && -z $other_data ]]; then
+        state=empty conflict='' metrics=''
     fi
 }
 
