@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
-	"time"
 )
 
 // The commands of our own, as documents use them. Every script runs in a
