@@ -79,11 +79,13 @@ func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
 
 // missesInput reports whether a command did not find a file that it reads. If it writes the file, then the directory is missing.
 func missesInput(fault harness.TracedCommand, printed string) bool {
-	needsDirectory := traced.SavesSnapshot(fault) || strings.Contains(printed, "cannot create") ||
-		slices.ContainsFunc(shellscan.Calls(fault.Text), func(c shellscan.Call) bool {
-			failedToRedirect := c.Output == shellscan.Saved && !strings.Contains(printed, c.Program+": ")
-			return c.Program == "cd" || failedToRedirect
-		})
+	calls := shellscan.Calls(fault.Text)
+	writes := traced.SavesSnapshot(fault) || slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Output == shellscan.Saved })
+	// The errors of etcdctl and of a redirection do not begin with the name of a program.
+	isOfProgram := slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Program != "" && strings.Contains(printed, c.Program+": ") })
+	changesDirectory := slices.ContainsFunc(calls, func(c shellscan.Call) bool { return c.Program == "cd" })
+
+	needsDirectory := (writes && !isOfProgram) || changesDirectory || strings.Contains(printed, "cannot create")
 	return !needsDirectory && strings.Contains(strings.ToLower(printed), "no such file")
 }
 
