@@ -258,7 +258,7 @@ func TestTheDeadAreNotFound(t *testing.T) {
 // TestAnothers has an ordinary user evict a process of root's.
 func TestAnothers(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can become another user")
+		t.Skip("only root can become another user: run the tests as root")
 	}
 	other := start(t, "stays", name(t))
 	program := publicCopy(t)

@@ -31,7 +31,7 @@ func setApart(t *testing.T) (d *Desk, unseen, tag string) {
 		if os.Geteuid() == 0 && !errors.Is(err, unix.EPERM) {
 			t.Fatal(err)
 		}
-		t.Skip(err)
+		t.Skipf("%v: run the tests as root with CAP_SYS_ADMIN, or allow user namespaces", err)
 	}
 	tag = fmt.Sprintf("%s-%d", strings.ReplaceAll(t.Name(), "/", "-"), os.Getpid())
 	t.Cleanup(func() {
@@ -156,7 +156,7 @@ cat /proc/sys/kernel/ns_last_pid >/dev/null 2>&1 && test $$ -lt 300 && echo "it 
 func TestStuck(t *testing.T) {
 	nsenter, err := exec.LookPath("nsenter")
 	if err != nil {
-		t.Skip(err)
+		t.Skipf("%v: install util-linux", err)
 	}
 	d, unseen, tag := setApart(t)
 	environ, dir := env(t)
@@ -234,7 +234,7 @@ func TestRefused(t *testing.T) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWUSER, UidMappings: ids, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}}
 	out, err := cmd.CombinedOutput()
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSPC) || strings.Contains(string(out), "permission denied") {
-		t.Skipf("no user namespace in which to refuse it: %v, %s", err, out)
+		t.Skipf("no user namespace in which to refuse it (%v, %q): allow user namespaces", err, out)
 	}
 	if err != nil || string(out) != "no first process\nended with 4\n" {
 		t.Errorf("%v, it says %s", err, out)

@@ -115,7 +115,7 @@ func TestUnseen(t *testing.T) {
 		if os.Geteuid() == 0 && !errors.Is(err, unix.EPERM) {
 			t.Fatal(err)
 		}
-		t.Skip(err)
+		t.Skipf("%v: run the tests as root with CAP_SYS_ADMIN, or allow user namespaces", err)
 	}
 	d := newDesk(t)
 	file, link := filepath.Join(dir, "ledger.bin"), filepath.Join(t.TempDir(), "link")
@@ -149,7 +149,7 @@ tr '\0' ' ' </proc/$PPID/cmdline; tr '\0' ' ' </proc/$PPID/environ; : >made`),
 // TestHidingAsAnUnprivilegedUser: where it may not be done, that is known before a program is run.
 func TestHidingAsAnUnprivilegedUser(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can be somebody else")
+		t.Skip("only root can be somebody else: run the tests as root")
 	}
 	dir, err := os.MkdirTemp("/tmp", "firedrill-test-")
 	if err != nil {

@@ -266,7 +266,7 @@ func TestBadDrills(t *testing.T) {
 
 func TestBaseOfAnother(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a directory away")
+		t.Skip("only root can give a directory away: run the tests as root")
 	}
 	dir := t.TempDir()
 	if err := os.Chown(dir, 65534, 65534); err != nil {

@@ -28,7 +28,7 @@ func nameless(t *testing.T, dir string, content []byte) *os.File {
 	t.Helper()
 	f, err := os.OpenFile(dir, os.O_RDWR|unix.O_TMPFILE, 0o600)
 	if errors.Is(err, unix.EOPNOTSUPP) {
-		t.Skip("this file system has no files without names")
+		t.Skip("this file system has no files without names: set TMPDIR to a different one")
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -103,7 +103,7 @@ func asZip(entries ...entry) []byte {
 func through(t *testing.T, content []byte, program ...string) []byte {
 	t.Helper()
 	if _, err := exec.LookPath(program[0]); err != nil && !required.Is(required.Debian) {
-		t.Skip(err)
+		t.Skipf("%v: install that program", err)
 	}
 	cmd := exec.CommandContext(t.Context(), program[0], program[1:]...)
 	cmd.Stdin = bytes.NewReader(content)

@@ -23,7 +23,7 @@ func needRclone(t *testing.T, content []byte, names ...string) (dir string) {
 	if _, err := exec.LookPath("rclone"); err != nil && required.Is(required.Rclone) {
 		t.Fatal(err)
 	} else if err != nil {
-		t.Skip(err)
+		t.Skipf("%v: install that program", err)
 	}
 	t.Setenv("RCLONE_CONFIG", os.DevNull)
 	dir = t.TempDir()

@@ -39,7 +39,7 @@ func inBucket(t *testing.T, actions, commands string) string {
 	t.Helper()
 	const aws = "/usr/bin/aws" // Debian's is version 2, which asks for more than version 1
 	if _, err := exec.LookPath(aws); err != nil {
-		t.Skip("awscli is not installed")
+		t.Skip("awscli is missing: install that package")
 	}
 	bucket, err := s3server.New(t.TempDir(), "backups")
 	if err != nil {

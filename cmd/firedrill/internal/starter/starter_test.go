@@ -89,7 +89,7 @@ func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
 // `make shellcheck` checks the files that are not generated.
 func TestFactsPassShellCheck(t *testing.T) {
 	if _, err := exec.LookPath("shellcheck"); err != nil {
-		t.Skip("shellcheck is not installed")
+		t.Skip("shellcheck is missing: install that package")
 	}
 	for _, sample := range []string{"auth", "backup-job", "compose-hosts", "compose-patroni", "config-file", "kubeadm-tls", "testdata/own-disks", "tls"} {
 		all, err := Files(drill.Options{Cluster: samples + sample})

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -14,6 +15,10 @@ func TestLatestIsNeverMissing(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "runs")
 	if _, _, err := NewDirectory(out, "s", time.Now()); err != nil {
 		t.Fatal(err)
+	}
+	const fuse = 0x65735546 // FUSE_SUPER_MAGIC
+	if stat := new(syscall.Statfs_t); syscall.Statfs(out, stat) == nil && stat.Type == fuse {
+		t.Skip("on fuse-overlayfs, a link is missing for a moment while it is replaced: set TMPDIR to a different file system")
 	}
 	var drills, looking sync.WaitGroup
 	over := make(chan struct{})

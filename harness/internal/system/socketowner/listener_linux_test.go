@@ -39,7 +39,7 @@ func dialAs(t *testing.T, uid int, to net.Addr, message string) net.Conn {
 
 func TestRestrictedListenerAcceptsOnlyItsUserAndRoot(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give a socket to another user")
+		t.Skip("only root can give a socket to another user: run the tests as root")
 	}
 	if err := Check(); err != nil {
 		t.Skip(err)
