@@ -63,14 +63,13 @@ func WithoutValues(script string) string {
 	return masked.String() + script[done:]
 }
 
-// callsKnownProgram also accepts a program that a variable names.
 func callsKnownProgram(call *syntax.CallExpr) bool {
 	var argv []string
 	for _, word := range call.Args {
 		argv = append(argv, word.Lit())
 	}
 	isKnown := func(c shellscan.Call) bool { return !c.Is(shellscan.Other) }
-	return len(argv) > 0 && (argv[0] == "" || slices.ContainsFunc(shellscan.Of(argv), isKnown))
+	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), isKnown)
 }
 
 // inputsIn returns the literal text of the here-documents and here-strings in a command.

@@ -20,7 +20,7 @@ func TestWithoutValues(t *testing.T) {
 		"read A <<-EOF\n\tone\n\tEOF\nls":           "read A <<-EOF\n***\n\tEOF\nls",
 		"read A <<EOF\r\none\r\ntwo\r\nEOF\r\nls":   "read A <<EOF\r\n***\n\nEOF\r\nls",
 		`read A <<<one`:                             `read A <<<***`,
-		`A=3 $CTL get`:                              `A=3 $CTL get`,
+		`A=one "$DIR/upload"`:                       `A=*** "$DIR/upload"`,
 		`A=one word`:                                `A=*** word`,
 		`load() { export A=one; B=two; }`:           `load() { export A=***; B=***; }`,
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,

@@ -9,7 +9,7 @@ import (
 var (
 	echoedCommand = lazyregexp.New(`^\++ `)
 	// echoedAssignment captures the text before the value.
-	echoedAssignment = lazyregexp.New(`^(\++ ` + beforeValue + `).`)
+	echoedAssignment = lazyregexp.New(`^(\++ ` + beforeValue + `).?`)
 )
 
 // echoFilter masks the assignments that `set -x` prints, because the output does not show whether they come from a sourced file.
@@ -46,7 +46,7 @@ func (f *echoFilter) line(line string) string {
 		return line
 	}
 	// dash prints the assignments for one command on that command's line, and quotes nothing.
-	if _, command, _ := strings.Cut(text, " "); WithoutValues(command) == command {
+	if _, command, _ := strings.Cut(text, " "); !togglesQuote && WithoutValues(command) == command {
 		return line
 	}
 	f.inValue = togglesQuote && strings.Contains(match[0], "'")

@@ -12,6 +12,8 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"++ export 'A=one\ntwo'\n+ ls":                             "++ export A=***\n***\n+ ls",
 		"++ A='it'\\''s'\nError: no leader":                        "++ A=***\nError: no leader",
 		"+ A=it's\nError: no leader":                               "+ A=***\nError: no leader",
+		`+ A={"id":"one", "n":1}`:                                  "+ A=***",
+		"+ export 'A=\none'\n+ ls":                                 "+ export A=***\n***\n+ ls",
 		"+ A=two words":                                            "+ A=***",
 		"+ ETCDCTL_API=3 etcdctl get a":                            "+ ETCDCTL_API=3 etcdctl get a",
 	} {
