@@ -51,7 +51,7 @@ var (
 const exitNotFound = 127
 
 // NodeState returns what the command at fault did not find of the state that a job builds on: a mount, a file that the job only
-// uses, or earlier backups. It returns "" if there is none. Unlike a runbook, a job meets that state in each run in production.
+// uses, or earlier backups. Otherwise it returns "". Unlike a runbook, a job meets that state in each run in production.
 func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
 	fault := trace.Line
 	printed := fault.Output

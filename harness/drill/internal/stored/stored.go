@@ -165,7 +165,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	return report, nil
 }
 
-// possibleCause returns the cause of a report without an excuse, worded as a possibility. It returns nil if there is none, or if
+// possibleCause returns the cause of a report without an excuse, worded as a possibility. It returns nil without a cause, or if
 // etcd's version excuses that report.
 func possibleCause(ev *harness.Evidence, unexcused reports.Report) *reports.Cause {
 	if _, difference := excuseVersion(ev, unexcused); unexcused.Cause == nil || difference != "" {
