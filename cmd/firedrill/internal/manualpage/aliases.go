@@ -46,7 +46,6 @@ var aliases = map[string]address{
 	"run-on-kubernetes":            {"kubernetes", "run-firedrill-as-a-kubernetes-job"},
 	"safety":                       {"evidence", "as-safe-as-before"},
 	"search-for-failures":          {"etcd-itself", "search-for-failures"},
-	"starter-runbooks":             {"in-an-outage", "the-starter-runbooks"},
 	"stores":                       {"backup-details", "backups-in-s3-and-other-stores"},
 	"test-a-backup-cronjob":        {"kubernetes", "test-a-backup-cronjob"},
 	"test-a-markdown-page":         {"your-runbooks", "test-a-markdown-runbook"},

@@ -60,7 +60,7 @@
     - key: hosts.NAME.aliases
       meaning: its additional names, which etcd's URLs do not have
     - key: hosts.NAME.ssh-host
-      meaning: the alias or address by which a [starter runbook](../06-in-an-outage.md#the-starter-runbooks) reaches it; the default is its host name
+      meaning: the alias or address by which a [starter runbook](starter-runbooks.md) reaches it; the default is its host name
     - key: hosts.NAME.ssh-login.user
       meaning: the user that a starter runbook passes to ssh; by default it passes none. In a drill, this user may use sudo on the host.
     - key: hosts.NAME.ssh-login.port
