@@ -95,16 +95,18 @@ func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
 	return nil
 }
 
+const moreOnInstalling = "For S3 and for monitoring, read `firedrill help install-the-backup-job`."
+
 // sayHowToInstall explains the starter job. An import or an earlier init may have put it into the cluster's directory.
 func (a *app) sayHowToInstall(draft planfile.Draft, job suppliedJob) {
 	if len(job.files) == 0 {
 		a.console.Say("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
-			"Otherwise, fill in that file, and run: %s", draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
+			"Otherwise, fill in that file, and run: %s\n"+moreOnInstalling, draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 		return
 	}
 	a.console.Say("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
 		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
 		"  2. Set the destination and the public key in %s.\n"+
-		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s",
+		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s\n"+moreOnInstalling,
 		draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 }

@@ -17,13 +17,13 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	writeInput(t, "ours/nodes/cluster.yaml", settings)
 
 	const install = "runbooks/install-backup.sh ./nodes"
-	p.call("init ours --cluster ours/nodes", exitHeld, "Your nodes do NOT have it yet", install)
+	p.call("init ours --cluster ours/nodes", exitHeld, "Your nodes do NOT have it yet", install, "firedrill help install-the-backup-job")
 	if strings.Contains(p.stderr.String(), "may contain secrets") {
 		t.Errorf("got a warning about the job's own files, want none:\n%s", p.stderr.String())
 	}
 	expectTexts(t, fileText(t, "ours/nodes/cluster.yaml"), settings, "starter: true")
 	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd")
-	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key", install)
+	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key")
 	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "destination=")
 	expectTexts(t, fileText(t, "ours/runbooks/install-backup.sh"), "lib/load.bash")
 

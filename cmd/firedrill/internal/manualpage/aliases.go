@@ -29,6 +29,7 @@ var aliases = map[string]address{
 	"host-commands":                {"runbooks", "runbooks-that-call-firedrill"},
 	"import-your-cluster":          {"your-cluster", "import-your-cluster"},
 	"install":                      {"start", "install"},
+	"install-the-backup-job":       {"your-backups", "install-the-backup-job"},
 	"interrupt-a-recovery":         {"choose-a-disaster", "interrupt-a-recovery"},
 	"lacks":                        {"runbooks", "missing-dependencies"},
 	"markdown-pages":               {"runbooks", "markdown-runbooks"},
