@@ -71,7 +71,7 @@ func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Pla
 	}
 
 	inputs := rehearsalInputs(plan, c.Flags(), location)
-	if newest.Deltas > 0 || len(newest.OtherClusters) > 0 || len(newest.Unidentified) > 0 {
+	if newest.Deltas > 0 || len(newest.OtherClusters) > 0 || newest.CopyOf != "" || len(newest.Unidentified) > 0 {
 		// A rehearsal of the directory checks these other files too. With other inputs, this one counts only if it fails.
 		inputs.Checksums[planfile.Backups] = checksumOf([]string{newest.Object})
 	}

@@ -14,6 +14,7 @@ import (
 // choiceSeen describes the other files that were found while the backup was selected.
 type choiceSeen struct {
 	others []string         // backups of other clusters at the location
+	copyOf string           // the last backup of a cluster of which this one may be a copy
 	deltas []string         // damaged deltas, and gaps between them
 	newest *snapshot.Newest // nil means the newest backup is the one that is restored
 
@@ -26,6 +27,7 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 		r.note("%s", escaped(note))
 	}
 	r.seen.choice.others = source.OtherClusters
+	r.seen.choice.copyOf = source.CopyOf
 	r.seen.choice.newest = source.Newest
 	r.seen.choice.unidentified = source.Unidentified
 
@@ -41,7 +43,7 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 func (r *rehearsal) choicePromises(promise promiseFunc) {
 	unread, _, _, _ := r.obstacles()
 	isAmbiguous := len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0
-	if r.o.Member != "" || isAmbiguous {
+	if r.o.Member != "" || isAmbiguous || r.seen.choice.copyOf != "" {
 		promise("right-cluster", "The snapshot belongs to the expected cluster.", unread, r.rightCluster)
 	}
 	if r.o.Strict {
@@ -58,6 +60,10 @@ func (r *rehearsal) choicePromises(promise promiseFunc) {
 
 func (r *rehearsal) rightCluster() harness.Result {
 	members := r.report.Snapshot.TakenOf
+	if original := r.seen.choice.copyOf; original != "" && (r.o.Member == "" || slices.Contains(members, r.o.Member)) {
+		return result(harness.Inconclusive, "the snapshot may be of a copy: an older cluster with the same members was backed up at the same time, "+
+			"until %s; check that cluster's backup job, stop the copy's, and move the archives with the copy's cluster ID away", escaped(original))
+	}
 	if r.o.Member == "" {
 		return result(harness.Inconclusive, "this location may contain backups of several clusters (also found: %s); "+
 			"select a cluster by its directory or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))

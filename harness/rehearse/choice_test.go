@@ -57,7 +57,7 @@ func snapshotWith(t *testing.T, member string, revision int, leases ...[]byte) [
 		keys, e1 := tx.CreateBucket([]byte("key"))
 		members, e2 := tx.CreateBucket([]byte("members"))
 		name, id, _ := strings.Cut(member, "#")
-		err := errors.Join(e1, e2, members.Put([]byte(cmp.Or(id, name)), fmt.Appendf(nil, `{"name":%q}`, name)))
+		err := errors.Join(e1, e2, members.Put([]byte(cmp.Or(id, name)), fmt.Appendf(nil, `{"name":%q,"peerURLs":["https://%[1]s:2380"]}`, name)))
 		for i, lease := range append(leases, []byte("not a Lease")) {
 			key := []byte("/kubernetes.io/leases/kube-system/kube-controller-manager")
 			if len(lease) > 1<<20 {

@@ -79,6 +79,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if len(others) > 0 {
 		c.note("these backups may belong to other clusters and are not tested: %s", Names(others))
 	}
+	copyOf := c.examineOriginal(ctx, files, newest)
 	if taken.isInaccessible() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
 	}
@@ -91,6 +92,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	s.Among = len(all)
 	s.PassedOver = passedOver
 	s.OtherClusters = others
+	s.CopyOf = copyOf
 	s.Notes = c.notes
 	s.Unidentified = c.unidentifiedAfter(ctx, newest, slices.Concat(files, parts))
 	if taken == newest {

@@ -123,13 +123,18 @@ func sameLineage(a, b *backup) bool {
 
 // precedesRestore reports whether a backup is from before a restore that led to the cluster of own. Such a restore keeps the names
 // and the peer URLs, bumps the revision, and marks all earlier ones as compacted. So does a copy for practice, but then the
-// original's series goes on after the copy's has begun.
+// original's series goes on after the copy's has begun. An archive of the starter job needs no bump, because its name shows the
+// new cluster ID.
 func (c *choice) precedesRestore(b, own *backup) bool {
+	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
+	if b.cluster != "" && own.cluster != "" {
+		return sameHosts && sameFolder(b, own) && b.modified.Before(c.firstOfCluster(own).modified)
+	}
+
 	first := own
 	if b.series != own.series {
 		first = slices.MinFunc(c.series[own.series], func(x, y *backup) int { return x.modified.Compare(y.modified) })
 	}
-	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
 	return sameHosts && b.modified.Before(first.modified) && own.facts.Compacted-b.facts.Revision > minBump
 }
 

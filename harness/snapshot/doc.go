@@ -73,8 +73,11 @@
 // So are files that end in `.tmp` or `.partial`, unless one is the newest.
 //
 // A backup from before a restore with a revision bump also belongs to the same cluster. In another series, it must be older than
-// all of the newest backup's series. The starter job's archives form a series for each host and cluster ID, and step 7 reads one
-// backup of each other ID.
+// all of the newest backup's series.
+//
+// The starter job's archives form a series for each host and cluster ID, and step 7 reads one backup of each other ID. If a cluster
+// with the same members began earlier, and was still backed up after the newest backup's cluster had begun, the newest backup may
+// be of a copy. `right-cluster` is then inconclusive, even with --expect-member or --expect-key, because a copy has both.
 //
 // If two clusters write into one series more than ten minutes apart, only step 5 notices. --expect-member then takes the right
 // one, and fails if the other has a backup that is more than twelve hours newer.

@@ -1,0 +1,59 @@
+package rehearse
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+)
+
+func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) {
+	// archive is one of the starter job. A restore keeps the member's name, and changes its ID and that of the cluster.
+	archive := func(cluster int, ago time.Duration) stored {
+		name := fmt.Sprintf("etcd-%s-%016x-m1.tar.age", time.Now().UTC().Add(-ago).Format("20060102T150405Z"), cluster)
+		return stored{name, ago, snapshotWith(t, fmt.Sprint("m1#", cluster), 10*cluster)}
+	}
+	const original, restored = 1, 2
+	for name, c := range map[string]struct {
+		files     []stored
+		isInDoubt bool
+		isAssumed bool
+	}{
+		"the original's job has stopped": {
+			files:     []stored{archive(restored, time.Hour), archive(original, 3*oneDay), archive(restored, 4*oneDay), archive(original, 5*oneDay)},
+			isInDoubt: true,
+		},
+		"both run, and the copy wrote last": {
+			files:     []stored{archive(restored, time.Hour), archive(original, 2*time.Hour), archive(restored, oneDay), archive(original, 2*oneDay)},
+			isInDoubt: true,
+		},
+		"the copy's job has stopped": {
+			files: []stored{archive(original, time.Hour), archive(restored, 3*oneDay), archive(original, 4*oneDay)},
+		},
+		"a recovery": {
+			files:     []stored{archive(restored, time.Hour), archive(restored, 3*oneDay), archive(original, 4*oneDay)},
+			isAssumed: true,
+		},
+		"two recoveries within an hour": {
+			files:     []stored{archive(restored+1, time.Minute), archive(restored, 30*time.Minute), archive(original, time.Hour)},
+			isAssumed: true,
+		},
+	} {
+		dir := folderOf(t, c.files)
+		for _, o := range []Options{{Snapshot: dir}, {Snapshot: dir, Member: "m1"}, {Snapshot: dir, Prefixes: []string{"/"}}} {
+			r, err := chosen(t, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			finding, exists := verdicts(r.report)["right-cluster"]
+			isInDoubt := exists && finding.Verdict == harness.Inconclusive
+			isAssumed := strings.Contains(strings.Join(r.report.Notes, "\n"), "assumed that a recovery")
+			if isInDoubt != c.isInDoubt || isAssumed != c.isAssumed {
+				t.Errorf("%s, member %q, keys %q: got the finding %q and the notes %q, want inconclusive: %t, an assumption: %t",
+					name, o.Member, o.Prefixes, finding.Detail, r.report.Notes, c.isInDoubt, c.isAssumed)
+			}
+		}
+	}
+}
