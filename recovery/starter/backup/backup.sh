@@ -12,7 +12,7 @@ main() {
     forget_success
     read_job_settings /opt/etcd-backup/facts.bash /etc/etcd-backup.conf
     prepare_archive
-    archive=etcd-$stamp-$cluster_id-$host.tar.age
+    name_archive
     publish "$archive"
     record_backup "$archive"
 
@@ -35,6 +35,7 @@ prepare_archive() {
     require_quorum
     find_etcdctl
     read_cluster_id
+    identify_machine
     pack_files
     save_snapshot
     verify_snapshot

@@ -92,6 +92,13 @@ read_cluster_id() {
     printf -v cluster_id %016x "${BASH_REMATCH[1]}"
 }
 
+# identify_machine sets machine. A cloned disk has the original's machine ID, but its firmware has a different UUID. The hash is
+# there because machine-id(5) calls the ID confidential.
+identify_machine() {
+    machine=$({ echo etcd-backup; cat /etc/machine-id /sys/class/dmi/id/product_uuid 2>/dev/null || true; } | sha256sum)
+    machine=${machine:0:12}
+}
+
 # save_snapshot leaves room for etcd, which may use the same disk.
 save_snapshot() {
     local needed free output copies=1

@@ -2,7 +2,7 @@
 # may belong to production while this is a copy.
 #
 # The history file has the highest revision, and then the names of the recent archives, the last one first. So it knows their order
-# even if the clock was wrong. It is at the destination, so that it outlives this host.
+# even if the clock was wrong. Each machine has its own at the destination, because a copy can also have the same cluster ID.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # prune NAME follows the backup with that name. An archive goes only if it is old both by its name and by the history.
@@ -14,7 +14,7 @@ prune() {
     [[ $keep != all ]] || return 0
 
     for name in $(archives_of "$host" <<<"$listing"); do
-        if [[ $name != *Z-$cluster_id-"$host".tar.age ]]; then
+        if ! is_own_archive "$name" "$1"; then
             others=$((others + 1))
         elif [[ $name < $1 ]]; then # a name from the future shows nothing about the others
             earlier=("$name" "${earlier[@]}")
@@ -29,7 +29,13 @@ prune() {
         remove_stored "${old[@]}" || die "the backup is saved, but old ones cannot be removed from $destination: allow that, or set keep=all"
         echo "Removed ${#old[@]} of this host's old backups."
     fi
-    ((others == 0)) || echo "$host has $others backups with another cluster ID, or without one. The job never removes those."
+    ((others == 0)) || echo "$host has $others backups of a different cluster ID or machine, or without an ID. The job never removes those."
+}
+
+# is_own_archive NAME NEW_NAME. If a different machine has used the same names, only the history shows who wrote an archive.
+is_own_archive() {
+    [[ $1 == *Z-$cluster_id-"$host".tar.age ]] || return
+    [[ -z $has_other_machine ]] || is_among "$1" "$2" "${history[@]}"
 }
 
 # select_kept NAME... gets the newest first, and prints those to keep. It counts the days that have a backup, and not those of the
@@ -43,19 +49,22 @@ select_kept() {
     done
 }
 
-# read_history NEW_NAME sets listing and history. It fails if etcd has gone back, because the backups of a cluster that has lost
-# its data must not displace the good ones.
+# read_history NEW_NAME sets listing, history and has_other_machine. It fails if etcd has gone back, because the backups of a
+# cluster that has lost its data must not displace the good ones.
 read_history() {
     local text highest name
-    history_file=.etcd-$cluster_id-$host.history history=()
+    history_file=$(hidden_name history) history=() has_other_machine=''
     listing=$(list_destination) || die "cannot list $destination, so no old backup is removed"
+    while read -r name; do
+        [[ $name != .etcd-$cluster_id-????????????-"$host".history || $name == "$history_file" ]] || has_other_machine=yes
+    done <<<"$listing"
     grep -qxF -- "$history_file" <<<"$listing" || return 0
 
     text=$(print_stored "$history_file") || die "cannot read $destination/$history_file, so no old backup is removed"
     highest=${text%%$'\n'*}
     if [[ ! $highest =~ ^[1-9][0-9]*$ ]] || ((db_revision < highest)); then
-        die "etcd has gone back from revision $highest to $db_revision, or a copy with the same cluster ID uses this destination." \
-            "No old backup is removed. If that is intended, delete $destination/$history_file."
+        die "etcd has gone back from revision $highest to $db_revision, so no old backup is removed." \
+            "If that is intended, delete $destination/$history_file."
     fi
     for name in ${text#"$highest"}; do
         [[ $listing != *"$name"* || $name == "$1" ]] || history+=("$name")

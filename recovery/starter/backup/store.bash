@@ -9,6 +9,9 @@ run_s3() { aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} s3 "$@"; }
 
 list_destination() { if is_in_s3; then run_s3 ls "$destination/" | names_in_s3; else ls -A "$destination/"; fi; }
 
+# is_stored NAME
+is_stored() { if is_in_s3; then run_s3 ls "$destination/$1" &>/dev/null; else [[ -e $destination/$1 ]]; fi; }
+
 # print_stored NAME
 print_stored() { if is_in_s3; then run_s3 cp --only-show-errors "$destination/$1" -; else cat "$destination/$1"; fi; }
 
@@ -50,7 +53,7 @@ store() { if is_in_s3; then store_in_s3 "$@"; else store_in_directory "$@"; fi; 
 store_in_s3() { "${@:2}" >"$staging_dir/upload" && run_s3 cp --only-show-errors "$staging_dir/upload" "$destination/$1"; }
 
 store_in_directory() {
-    partial_file=$destination/.etcd-$cluster_id-$host.part
+    partial_file=$destination/$(hidden_name part)
     rm -f "$partial_file" && "${@:2}" | (umask 022 && dd of="$partial_file" bs=1M conv=excl,fsync status=none) &&
         mv -T "$partial_file" "$destination/$1" && sync_destination
 }
@@ -63,6 +66,17 @@ discard_unfinished_files() {
     [[ -z $test_archive ]] || remove_stored "$test_archive" || true
 } &>/dev/null
 
+# hidden_name EXTENSION prints the name of a file that belongs to this machine.
+hidden_name() { echo ".etcd-$cluster_id-$machine-$host.$1"; }
+
+# name_archive sets archive. A copy with the same cluster ID may have begun a backup in the same second.
+name_archive() {
+    archive=etcd-$stamp-$cluster_id-$host.tar.age
+    is_stored "$archive" || return 0
+    sleep 1
+    archive=etcd-$(date -u +%Y%m%dT%H%M%SZ)-$cluster_id-$host.tar.age
+}
+
 # publish NAME
 publish() {
     store "$1" print_archive || die "cannot write to $destination: check its space and your access. The earlier backups are kept."
@@ -71,7 +85,7 @@ publish() {
 
 # try_destination FILE does all that a backup does there, with an archive under a hidden name. The file gets its beginning.
 try_destination() {
-    test_archive=.etcd-$cluster_id-$host.test
+    test_archive=$(hidden_name test)
     publish "$test_archive"
     print_stored "$test_archive" | { head -c 1M >"$1" && cat >/dev/null; } || die "cannot read from $destination: check your access"
     read_history "$test_archive"

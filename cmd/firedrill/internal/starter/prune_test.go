@@ -23,6 +23,9 @@ const (
 	restored   = "00000000000000a2"
 	practice   = "00000000000000b1"
 	staging    = "00000000000000c1"
+
+	ownMachine   = "0000000000d1"
+	spareMachine = "0000000000d2"
 )
 
 // jobFunctions returns backup.sh without the line that runs it, and with the settings of a host m1.
@@ -44,7 +47,7 @@ func jobFunctions(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return between(t, string(script), "#!", "\nif [[ $# == 2") + "\nexport LC_ALL=C; host=m1 keep=28 keep_days=7 staging_dir=$PWD\n"
+	return between(t, string(script), "#!", "\nif [[ $# == 2") + "\nexport LC_ALL=C; host=m1 keep=28 keep_days=7 staging_dir=$PWD machine=" + ownMachine + "\n"
 }
 
 // jobRun is one run of the job, from the moment at which it has stored its archive.
@@ -52,6 +55,7 @@ type jobRun struct {
 	real, clock time.Time
 	cluster     string
 	revision    int
+	machine     string
 }
 
 func (r jobRun) archive() string {
@@ -69,10 +73,10 @@ func pruneAfterEach(t *testing.T, settings string, files []string, runs []jobRun
 	script := jobFunctions(t) + settings + `
 		set +e; mkdir -p store; destination=$PWD/store
 		store() { "${@:2}" >"$destination/$1"; }
-		run() { : >"store/$1"; (set -e; cluster_id=$2 db_revision=$3; prune "$1") &>/dev/null; echo $? store/etcd-*; }
+		run() { : >"store/$1"; (set -e; cluster_id=$2 db_revision=$3 machine=$4; prune "$1") &>/dev/null; echo $? store/etcd-*; }
 	`
 	for _, r := range runs {
-		script += fmt.Sprintln("run", r.archive(), r.cluster, r.revision)
+		script += fmt.Sprintln("run", r.archive(), r.cluster, r.revision, r.machine)
 	}
 	for line := range strings.Lines(bash(t, dir, script)) {
 		words := strings.Fields(strings.ReplaceAll(line, "store/", ""))
@@ -97,9 +101,9 @@ func yearOfRuns(random *rand.Rand) (runs []jobRun) {
 		for range count {
 			now = now.Add(step)
 			revision += random.IntN(3)
-			runs = append(runs, jobRun{now, now.Add(offset), own, revision})
+			runs = append(runs, jobRun{now, now.Add(offset), own, revision, ownMachine})
 			for _, other := range others {
-				runs = append(runs, jobRun{now, now, other, revision + 1e9})
+				runs = append(runs, jobRun{now, now, other, revision + 1e9, spareMachine})
 			}
 		}
 	}
@@ -173,7 +177,7 @@ func TestAYearOfPruningRemovesOnlyOwnSurplusAndOldArchives(t *testing.T) {
 func dailyRuns(count int) (runs []jobRun) {
 	for i := range count {
 		now := newYear.Add(time.Duration(i) * day)
-		runs = append(runs, jobRun{now, now, production, 100 + i})
+		runs = append(runs, jobRun{now, now, production, 100 + i, ownMachine})
 	}
 	return runs
 }
@@ -196,4 +200,25 @@ func TestAClusterThatHasLostItsDataRemovesNothing(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(failed).To(Equal([]int{2, 3, 4, 5, 6, 7}))
 	g.Expect(left[7]).To(HaveLen(8))
+}
+
+// A clone of the machines keeps the cluster ID, and so does a restore with the same --initial-cluster-token.
+func TestACopyWithTheSameClusterIDNeitherRemovesNorStopsTheOriginalsBackups(t *testing.T) {
+	g := NewWithT(t)
+	runs := dailyRuns(8)
+	for i := 2; i < 7; i++ {
+		runs[i].machine = spareMachine
+		runs[i].revision += 1e9
+	}
+	left, failed := pruneAfterEach(t, "keep=1 keep_days=1", nil, runs)
+	g.Expect(left[6]).To(ConsistOf(runs[0].archive(), runs[1].archive(), runs[5].archive(), runs[6].archive()))
+	g.Expect(failed).To(BeEmpty())
+	g.Expect(left[7]).To(ConsistOf(runs[1].archive(), runs[5].archive(), runs[6].archive(), runs[7].archive()))
+}
+
+func TestAnArchiveDoesNotReplaceOneWithTheSameName(t *testing.T) {
+	got := bash(t, t.TempDir(), jobFunctions(t)+`
+		destination=$PWD cluster_id=`+production+` stamp=20200101T000000Z
+		name_archive; touch "$archive"; name_archive; ls "$archive" || echo free`)
+	NewWithT(t).Expect(got).To(HaveSuffix("free\n"))
 }

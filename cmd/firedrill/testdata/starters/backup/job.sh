@@ -47,10 +47,12 @@ refuses 'does not match its checksum' etcdctl=/srv/flip
 
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
-at m1 "echo 1000 >/mnt/small/.etcd-$id-m1.history"
+backup 0 keep=all
+history=$(at m1 "ls /mnt/small/.etcd-$id-*-m1.history")
+at m1 "echo 1000 >$history"
 backup 1
 says 'gone back from revision 1000 to 4'
-at m1 "test -e $old-$id-m1.tar.age; rm /mnt/small/.etcd-$id-m1.history"
+at m1 "test -e $old-$id-m1.tar.age; rm $history"
 
 # Names from a wrong clock do not displace the new backup, and those of other hosts and clusters stay.
 stop m3
@@ -58,7 +60,7 @@ eventually at m1 'etcdctl get age'
 backup 0
 saved=$(grep -o '/mnt/small/.*age' <<<"$output")
 at m1 "ls $saved $others; test ! -e $old-$id-m1.tar.age"
-says "Removed 1 of" 'm1 has 2 backups with another cluster ID'
+says "Removed 1 of" 'm1 has 2 backups of a different cluster ID'
 
 # An API server's encryption configuration is found through the Pod's mounts.
 at m1 'mkdir /srv/manifests /srv/outside; echo keys >/srv/outside/enc.yaml
