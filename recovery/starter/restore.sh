@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Usage: restore.sh [OPTION...] SNAPSHOT
+#        restore.sh --list [--prefix PREFIX] [DIRECTORY | FILE...]
 #
 # Restores etcd from a snapshot. All writes since the snapshot are lost, and old data is moved aside.
 # If one of several members still has intact data, use rebuild.sh instead.
@@ -7,6 +8,10 @@
 # SNAPSHOT is a file, s3://BUCKET/KEY, or HOST:/PATH on one of etcd's hosts. If it is an archive of backup.sh, empty machines also
 # get their settings and certificates, from their own archives in the same directory.
 #
+#   --roll-back         replace the data of a cluster that still serves, because keys were deleted or overwritten
+#   --list              change nothing: show how many keys each backup has, and how many were added, changed and deleted.
+#                       DIRECTORY has the forms of SNAPSHOT. The default is the destination in backup.conf.
+#   --prefix PREFIX     with --list, count only the keys that begin with PREFIX
 #   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key
 #   --no-backup-job     do not install the backup job on empty machines. Use it when you practice on spare machines.
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
@@ -16,7 +21,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib/load.bash
 source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
 
-options=(--without --staging-dir --undo --age-identity --no-backup-job)
+options=(--roll-back --list --prefix --without --staging-dir --undo --age-identity --no-backup-job)
 restarts_etcd=yes
 restores_data=yes
 

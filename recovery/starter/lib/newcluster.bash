@@ -2,6 +2,7 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 has_upload_begun=''
+restored_revision='' # that of the new data, once it is built
 
 # fetch_old_data HOST:DIRECTORY makes a database that was moved aside the source. Moving it back would hand out revisions again.
 fetch_old_data() {
@@ -76,14 +77,25 @@ upload() { as_root "$1" dd "of=${seen[$1,upload_path]}" bs=1M conv=nocreat statu
 
 # stage_snapshot builds each member's new data beside the old, so a damaged file or a full disk does no harm.
 stage_snapshot() {
-    local host members=() highest=$source_revision
     await_jobs "$(upload_timeout)" "the copy"
     ((${#failed_hosts[@]} == 0)) || fail_step "copying the snapshot"
+    build_new_data
+}
 
+highest_revision() {
+    local host highest=$source_revision
     for host in "${inspected[@]}"; do ((${seen[$host,revision]:-0} <= highest)) || highest=${seen[$host,revision]}; done
+    echo "$highest"
+}
+
+# The margin is for writes that a killed etcd has only in its log.
+is_bump_enough() { ((restored_revision > $(highest_revision) + 10000)); }
+
+build_new_data() {
+    local host members=()
     # Revisions must not go back, even to before an earlier recovery. So each recovery takes its revision from the clock.
     restored_revision=$(($(date +%s) * 10000))
-    ((restored_revision > highest + 10000)) || restored_revision=$((highest + 1000000000))
+    is_bump_enough || restored_revision=$(($(highest_revision) + 1000000000))
 
     echo "Restoring the snapshot beside the old data."
     for host in "${hosts[@]}"; do members+=("${name[$host]}=${peer_url[$host]}"); done
@@ -101,6 +113,11 @@ stop_cluster() {
     [[ -z $survivor ]] || use_survivor
     ((source_revision >= confirmed)) || die "$survivor has lost data since you confirmed: it has revision $source_revision, not $confirmed"
     confirm_loss "${hosts[@]}"
+    report_rollback
+    if [[ $restored_revision ]] && ! is_bump_enough; then
+        echo "etcd has come close to the revision of the new data meanwhile, so that data is built again."
+        build_new_data
+    fi
 }
 
 # swap_cluster HOST...
@@ -146,6 +163,18 @@ stop_wrong_cluster() {
 verify_new_cluster() {
     verify "$restored_revision" "${seen[${hosts[0]},member_ids]}" "${hosts[@]}"
     echo "etcd is healthy. Any old data is in ${seen[${hosts[0]},data_dir]}/before-*, and --undo goes back to it."
+    show_undo_command
+    [[ -z $rolls_back ]] || echo "Take a backup now, because the newest one may have the damage."
     ((${#left_out[@]} == 0)) || echo "Keep ${left_out[*]} fenced. To add a host when it has been repaired or replaced, run replace-member.sh."
     finish
+}
+
+# The members do not stop at the same moment, so only the newest of their databases has every acknowledged write.
+show_undo_command() {
+    local host place='' highest=1
+    for host in "${hosts[@]}"; do
+        ((${seen[$host,record_replaced_revision]:-0} > highest)) || continue
+        place=$host:${seen[$host,record_replaced_directory]} highest=${seen[$host,record_replaced_revision]}
+    done
+    [[ -z $place ]] || echo "To go back to the data that was replaced, run: ${0##*/} --undo $place"
 }

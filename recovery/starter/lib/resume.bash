@@ -15,6 +15,7 @@ finish_earlier_run() {
     cluster_hosts=${seen[$recorder,record_hosts]} restored_revision=${seen[$recorder,record_restored_revision]}
     if ! find_restored_data; then
         warn "An earlier run is unfinished, but $reason. This run starts over."
+        restored_revision=''
         return 0
     fi
 
@@ -36,8 +37,11 @@ review_earlier_run() {
     require_no_problems "${hosts[@]}"
     find_restored_data || die "the earlier run can no longer be finished, because $reason: run this command again"
     review_source "${unswapped[@]}"
-    [[ -z $has_new_writes ]] ||
+    if [[ $has_new_writes && $rolls_back ]]; then
+        say "The restored cluster has accepted writes, which are KEPT. To discard them too, run this command again when it has finished."
+    elif [[ $has_new_writes ]]; then
         say "The restored cluster has accepted writes, which are KEPT. To restore again instead, stop etcd on every host first."
+    fi
     claim "${hosts[@]}"
     confirm_new_cluster "$question" "${unswapped[@]}"
 }

@@ -7,6 +7,7 @@ restarts_etcd='' # it stops and starts etcd
 restores_data='' # it starts a new cluster from one database
 
 arguments=() without=() staging_dir='' undoes='' compares='' checks_only='' omits_backup_job=''
+rolls_back='' lists='' key_prefix=''
 unfinished='' # the state in which an error would leave the cluster
 declare -A was_said=() was_confirmed=()
 
@@ -15,6 +16,7 @@ run_script() {
     local text
     [[ ${*^^} != *AGE-SECRET-KEY-?(PQ-)1* ]] || die "an argument is a private key, and not a path: pass the key's file as --age-identity"
     read_options "$@"
+    refuse_conflicting_options
     for text in "${warnings[@]}"; do echo "WARNING: $text"; done
     command_line=${0##*/}
     for text; do
@@ -38,6 +40,8 @@ run_script() {
         undo "${arguments[@]}"
     elif [[ $compares ]]; then
         compare "${arguments[@]}"
+    elif [[ $lists ]]; then
+        list_backups "${arguments[@]}"
     else
         main "${arguments[@]}"
     fi
@@ -51,7 +55,14 @@ read_options() {
             --check) checks_only=yes ;;
             --undo) undoes=yes ;;
             --compare) compares=yes ;;
+            --roll-back) rolls_back=yes ;;
+            --list) lists=yes ;;
             --no-backup-job) omits_backup_job=yes ;;
+            --prefix)
+                [[ ${2:-} && $2 != --* ]] || usage_error "--prefix requires the beginning of the keys, such as /registry/secrets/"
+                key_prefix=$2
+                shift
+                ;;
             --without)
                 [[ ${2:-} == [!-]* ]] || usage_error "--without requires hosts, separated by commas"
                 IFS=', ' read -ra without <<<"${without[*]} $2"
@@ -75,6 +86,12 @@ read_options() {
         esac
         shift
     done
+}
+
+refuse_conflicting_options() {
+    [[ -z $key_prefix || $lists ]] || usage_error "--prefix applies only to --list. A restore or a rollback always replaces ALL keys."
+    [[ -z $lists || -z $rolls_back$undoes$checks_only ]] || usage_error "--list cannot be used with --roll-back, --undo or --check"
+    [[ -z $rolls_back || -z $undoes ]] || usage_error "--roll-back cannot be used with --undo, which also replaces a cluster that serves"
 }
 
 usage() {

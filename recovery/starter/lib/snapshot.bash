@@ -2,17 +2,17 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 snapshot=''       # its path
+snapshot_time=''  # when the backup was modified, in UTC
 has_host_files='' # it came from an archive of backup.sh
 
 # fetch_snapshot NAME
 fetch_snapshot() {
-    local modified=''
-    snapshot=$scratch/download
+    snapshot=$scratch/download snapshot_time=''
     if [[ $1 == s3://* ]]; then
         run_aws s3 cp --only-show-errors "$1" "$snapshot" || die "cannot download $1"
     elif is_on_host "$1"; then
-        read_on_host "$1" "$snapshot" date -r
-        modified=$(<"$snapshot")
+        read_on_host "$1" "$snapshot" date -u '+%F %T' -r
+        snapshot_time=$(<"$snapshot")
         read_on_host "$1" "$snapshot" cat
     elif [[ $has_backup_job && ! -r $1 ]]; then # etcdctl lets only the backup job's user read a snapshot
         run_here /dev/null /dev/null sudo -n install -p -m 600 -o "$UID" -- "$1" "$snapshot" || die "$1 is missing, or sudo cannot read it"
@@ -20,11 +20,15 @@ fetch_snapshot() {
         snapshot=$1
     fi
     [[ -f $snapshot && -s $snapshot && -r $snapshot ]] || die "$1 is missing, empty or unreadable"
-    source_title="$1, modified ${modified:-$(date -r "$snapshot")},"
+    [[ $snapshot_time ]] || snapshot_time=$(date -u -r "$snapshot" '+%F %T')
+    source_title="$1, modified $snapshot_time UTC,"
     decrypt "$1"
     unpack "$1"
     use_snapshot "$1"
 }
+
+# discard_download makes room for the next call of fetch_snapshot.
+discard_download() { rm -rf "$scratch"/{download,.decrypted,.unpacked,.archive}; }
 
 # warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
 warn_of_other_clusters() {
@@ -66,15 +70,15 @@ fetch_beginning() {
     fi
 }
 
-# fetch_listing DIRECTORY writes $scratch/listing.
+# fetch_listing DIRECTORY writes $scratch/listing, with the file that was modified last at the top.
 fetch_listing() {
     if [[ $1 == s3://* ]]; then
         run_aws s3 ls "$1/" || die "cannot list $1"
-        names_in_s3 <"$scratch/aws-output" >"$scratch/listing"
+        sed '/^ *PRE /d' "$scratch/aws-output" | sort -r | names_in_s3 >"$scratch/listing"
     elif is_on_host "$1/"; then
-        read_on_host "$1/" "$scratch/listing" ls
+        read_on_host "$1/" "$scratch/listing" ls -t
     else
-        run_here /dev/null "$scratch/listing" ls -- "$1/" || die "cannot list $1: copy each host's archive to a directory that you can read"
+        run_here /dev/null "$scratch/listing" ls -t -- "$1/" || die "cannot list $1: copy each host's archive to a directory that you can read"
     fi
 }
 
@@ -113,12 +117,17 @@ replace_snapshot() {
     snapshot=$1
 }
 
+# backup_setting NAME prints a value of backup.conf, if that file is next to the script.
+backup_setting() {
+    sed -En "s/[[:space:]]+(#.*)?\$//; s/^$1=//p" "$(dirname "$(readlink -f "$0")")/backup.conf" 2>/dev/null | tail -n 1 | tr -d "\"'" || true
+}
+
 # check_backup_tools also reads the settings of backup.sh, because only they name the real destination.
 check_backup_tools() {
-    local program settings
-    settings=$(grep -Es '^(destination|s3_endpoint)=' "$(dirname "$(readlink -f "$0")")/backup.conf" | tr -d "\"'") || true
-    [[ $settings != *destination=s3://* ]] || backups_in_s3=yes
-    if [[ $settings =~ s3_endpoint=([^[:space:]]+) && ${BASH_REMATCH[1]} != "$s3_endpoint" ]]; then
+    local program endpoint
+    [[ $(backup_setting destination) != s3://* ]] || backups_in_s3=yes
+    endpoint=$(backup_setting s3_endpoint)
+    if [[ $endpoint && $endpoint != "$s3_endpoint" ]]; then
         problems+=("the facts lack the s3_endpoint of backup.conf: in cluster.yaml, set s3.endpoints and a bucket in backup-job.files, and run 'firedrill runbook update'")
     fi
     for program in ${has_backup_job:+gzip tar} ${backups_in_s3:+aws} ${backups_use_age:+age}; do

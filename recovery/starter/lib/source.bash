@@ -71,6 +71,7 @@ review_source() {
     if [[ -z $undoes ]] && ((kept_revision > source_revision && kept_revision > newest_revision)); then
         warn "$kept has revision $kept_revision, and $source_name only $source_revision. To use it instead, see --undo."
     fi
+    [[ -z $rolls_back ]] || confirm_rollback "$@"
     confirm_loss "$@"
 
     for host; do
@@ -83,11 +84,14 @@ review_source() {
 
 # refuse_working_cluster HOST... A cluster that is behind the source has lost data, as when empty hosts have formed it.
 refuse_working_cluster() {
-    local host
+    local host refusal
     for host; do
         [[ ${seen[$host,state]} == serving && -z $undoes ]] || continue
-        if ((${seen[$host,revision]:-$source_revision} >= source_revision)) || { has_data "$host" && is_foreign; }; then
-            no_disaster "etcd on $host has quorum, so its data is kept. --check says what else to do. To replace the data anyway, stop etcd on every host first."
+        if has_data "$host" && is_foreign; then
+            refusal="etcd on $host has quorum, and $source_name is from a different cluster. To use it anyway, stop etcd on every host first."
+            if [[ $rolls_back ]]; then die "$refusal"; else no_disaster "$refusal"; fi
+        elif [[ -z $rolls_back ]] && ((${seen[$host,revision]:-$source_revision} >= source_revision)); then
+            no_disaster "etcd on $host has quorum, so its data is kept. --check says what else to do. $(advise_rollback)"
         fi
     done
 }

@@ -58,6 +58,7 @@ swap_data() {
         if [[ $copy ]]; then mv "$upload" "$copy"; else rm "$upload"; fi
     fi
 
+    if read_database "$db"; then update_record "replaced_directory=before-$stamp" "replaced_revision=$db_revision"; fi
     move_data_aside
     if [[ $wal_dir ]]; then
         mkdir -p "$wal_dir"

@@ -5,6 +5,8 @@
 #   clients             "stopped" until the hook start_clients has succeeded
 #   source, hosts       from what, and on which hosts, the unfinished run is starting a new cluster
 #   copy                a copy of the survivor's database, which is deleted when that cluster is verified
+#   replaced_directory, replaced_revision
+#                       the data that the unfinished run has moved aside
 #   staying_ids         the members that had this member's data when it was stopped for its replacement
 #   restored_revision, source_revision, source_ids
 #                       where the data came from. They stay, because a bumped revision does not tell how old the data is.
@@ -81,7 +83,7 @@ release_host() {
 finish_host() {
     [[ ${record[copy]##*/} != .survivor-*.db ]] || rm -f "${record[copy]}"
     discard_staged_files
-    update_record run= who= command= phase= unfinished= clients= source= hosts= copy= staying_ids=
+    update_record run= who= command= phase= unfinished= clients= source= hosts= copy= staying_ids= replaced_directory= replaced_revision=
 }
 
 # kill_commands_of RUN

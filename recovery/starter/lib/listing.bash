@@ -1,0 +1,186 @@
+# restore.sh --list, which shows how the keys have changed from one backup to the next.
+#
+# It reads the backups themselves, on this machine. So it works with any snapshot, and the storage needs no index of the keys.
+# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
+
+# list_backups [DIRECTORY | FILE...] is the whole script with --list.
+list_backups() {
+    local backups backup counts_keys=yes last='' has_keys=''
+    ((${#without[@]} == 0)) || usage_error "--list cannot be used with --without"
+    find_backups "$@"
+    prepare_listing
+
+    echo "Reading ${#backups[@]} backups, the newest first. Press Ctrl-C when you have seen enough."
+    echo "The numbers count ${key_prefix:+the keys under }${key_prefix:-all keys}, and compare each backup with the one below it."
+    echo
+    show_backup_row "TIME (UTC)" REVISION KEYS ADDED CHANGED DELETED BACKUP
+    for backup in "${backups[@]}"; do
+        try_backup "$backup"
+        [[ -e $scratch/older.facts ]] || continue
+        [[ -z $last ]] || show_backup "$last" "$scratch/older.keys"
+        [[ ! -s $scratch/older.keys ]] || has_keys=yes
+        mv "$scratch/older.facts" "$scratch/newer.facts"
+        mv "$scratch/older.keys" "$scratch/newer.keys"
+        last=$backup
+    done
+    [[ $last ]] || die "no backup could be read"
+    show_backup "$last"
+
+    echo
+    [[ -z $key_prefix || -z $counts_keys || $has_keys ]] || warn "None of these backups has a key that begins with $key_prefix. Check its spelling."
+    echo "Choose the newest backup from before the damage. To go back to it, run: ${0##*/} --roll-back BACKUP"
+}
+
+# find_backups [DIRECTORY | FILE...] sets backups, with the newest first. The time in an archive's name outlasts a copy.
+find_backups() {
+    local directory file
+    if [[ -f ${1:-} ]]; then
+        ls -dt -- "$@" >"$scratch/listing" || die "--list takes one directory, or files on this machine"
+        directory=''
+    else
+        (($# <= 1)) || usage_error "--list takes one directory, or files on this machine"
+        if (($#)); then directory=$1; else find_destination; fi
+        [[ $directory ]] || usage_error "the name of the directory is empty"
+        directory=${directory%/}/
+        fetch_listing "${directory%/}"
+    fi
+
+    while IFS='' read -r file; do
+        if parse_archive_name "${file##*/}"; then
+            echo "$archive_time $directory$file"
+        elif [[ -z $directory || $file != .* ]]; then
+            echo "0 $directory$file"
+        fi
+    done <"$scratch/listing" | LC_ALL=C sort -srk 1,1 | cut -d ' ' -f 2- >"$scratch/backups"
+    mapfile -t backups <"$scratch/backups"
+    ((${#backups[@]})) || die "$directory has no backups"
+}
+
+# find_destination sets directory to where backup.sh stores its archives. This machine may not have mounted that storage.
+find_destination() {
+    local host
+    directory=$(backup_setting destination)
+    [[ $directory ]] || usage_error "name the directory of the backups, as in: --list /mnt/backups, s3://BUCKET/PREFIX or HOST:/PATH"
+    [[ $directory != s3://* && -z $(ls -- "$directory" 2>/dev/null) ]] || return 0
+
+    connect "${hosts[@]}"
+    for host in "${hosts[@]}"; do
+        [[ ${login[$host,works]:-} ]] || continue
+        directory=$host:$directory
+        return
+    done
+    die "this machine has no backups in $directory, and no host can be reached: mount that storage, or name a different directory"
+}
+
+prepare_listing() {
+    local backup
+    if ! command -v perl >/dev/null; then
+        warn "perl is missing, so the keys are not counted. Install it on this machine."
+        counts_keys=''
+    fi
+    if ! find_key; then # this also reads a piped key, which the subshell of each backup could not pass on
+        for backup in "${backups[@]}"; do
+            [[ $backup == *.age ]] || return 0
+        done
+        die "the backups are encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
+    fi
+}
+
+# try_backup NAME writes $scratch/older.facts and older.keys, or warns. In a condition, bash would ignore the errors of read_backup.
+try_backup() {
+    set +e
+    read_backup "$1" >/dev/null 2>"$scratch/backup.errors"
+    set -e
+    discard_download
+    [[ -e $scratch/older.facts ]] || warn "Skipped $1: $(tail -n 1 "$scratch/backup.errors" | sed 's/^error: //')"
+}
+
+read_backup() (
+    set -e
+    trap stop_jobs EXIT
+    fetch_snapshot "$1"
+    if parse_archive_name "${1##*/}"; then
+        snapshot_time=$(sed -E 's/(....)(..)(..)T(..)(..)(..)Z/\1-\2-\3 \4:\5:\6/' <<<"$archive_time")
+    fi
+    : >"$scratch/older.keys"
+    [[ -z $counts_keys ]] || print_keys "$snapshot" "$key_prefix" >"$scratch/older.keys" || die "its database is damaged"
+    echo "$source_revision $snapshot_time" >"$scratch/older.facts"
+)
+
+# show_backup NAME [OLDER_KEYS] prints the row of the backup in $scratch/newer.*.
+show_backup() {
+    local revision time keys='?' changes=(- - -)
+    read -r revision time <"$scratch/newer.facts"
+    if [[ $counts_keys ]]; then
+        keys=$(($(wc -l <"$scratch/newer.keys")))
+        [[ -z ${2:-} ]] || read -ra changes <<<"$(count_changes "$2" "$scratch/newer.keys")"
+    fi
+    show_backup_row "$time" "$revision" "$keys" "${changes[@]}" "$1"
+}
+
+show_backup_row() { printf '%-19s  %14s  %8s  %8s  %8s  %8s  %s\n' "$@"; }
+
+# count_changes OLDER_KEYS NEWER_KEYS prints how many keys were added, changed and deleted. The letters keep awk from reading numbers.
+count_changes() {
+    awk 'is_older { older["k" $2] = "r" $1; deleted++; next }
+        !(("k" $2) in older) { added++; next }
+        { deleted--; if (older["k" $2] != "r" $1) changed++ }
+        END { print added + 0, changed + 0, deleted + 0 }' is_older=1 "$1" is_older=0 "$2"
+}
+
+# print_keys FILE PREFIX prints a line for each key that has the prefix: the revision of its last change and the key, in hexadecimal.
+#
+# It reads every page of the bucket "key", for which bash is too slow. That bucket is ordered by revision, and marks a deletion with
+# a "t" (server/storage/mvcc/revision.go). Each value is a KeyValue, whose first field is the key (api/mvccpb/kv.proto).
+print_keys() {
+    local database=$1 numbers entries page_size root page value_at
+    find_root_page && find_bucket key || return
+    # shellcheck disable=SC2016 # the variables are perl's
+    LC_ALL=C PERL_UNICODE=0 perl -e '
+        my ($page_size, $root, $prefix) = @ARGV;
+        my ($branch, $leaf) = (1, 2);
+        my @pages = ($root);
+        my (%is_read, %revision_of);
+        binmode STDIN;
+
+        sub read_at {
+            my ($offset, $size) = @_;
+            my $bytes;
+            $size <= -s STDIN && sysseek(STDIN, $offset, 0) && sysread(STDIN, $bytes, $size) >= 16 or exit 1;
+            return $bytes;
+        }
+
+        sub key_of {
+            my ($value, $size, $at) = (shift, 0, 1);
+            ord($value) == 0x0a or exit 1;
+            for (my $shift = 0; ; $shift += 7) {
+                my $byte = vec $value, $at++, 8;
+                $size |= ($byte & 0x7f) << $shift;
+                return substr $value, $at, $size if $byte < 0x80;
+            }
+        }
+
+        while (defined(my $offset = shift @pages)) {
+            my ($kind, $count, $overflow) = unpack "x8 S S L", read_at($offset, 16);
+            ($kind == $branch || $kind == $leaf) && !$is_read{$offset}++ or exit 1;
+            my $page = read_at($offset, ($overflow + 1) * $page_size);
+            my @children;
+            for my $entry (map { 16 * $_ } 1 .. $count) {
+                my @numbers = unpack "L4", substr $page, $entry, 16;
+                if ($kind == $branch) {
+                    push @children, $numbers[2] * $page_size;
+                    next;
+                }
+                my (undef, $at, $revision_size, $value_size) = @numbers;
+                my $revision = substr $page, $entry + $at, $revision_size;
+                my $key = key_of(substr $page, $entry + $at + $revision_size, $value_size);
+                next if substr($key, 0, length $prefix) ne $prefix;
+                if (substr($revision, 17) eq "t") { delete $revision_of{$key} } else { $revision_of{$key} = unpack "H16", $revision }
+            }
+            unshift @pages, @children;
+        }
+
+        while (my ($key, $revision) = each %revision_of) { print $revision, " ", unpack("H*", $key), "\n" }
+        close STDOUT or exit 1;
+    ' -- "$page_size" "$page" "$2" <"$1"
+}
