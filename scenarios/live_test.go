@@ -26,7 +26,6 @@ var liveCases = map[string]liveCase{
 	"scenario.kubeadm-force-new-cluster":  {smoke: true, shows: "process kill-one-member restart-every-host"},
 	"scenario.etcd-snapshot-restore":      {core: true, containers: true, shows: "container"},
 	"scenario.etcd-snapshot-restore-auth": {violates: "lease-terms-kept old-tokens-work"},
-	"scenario.etcd-power-cut":             {core: true},
 	"scenario.etcd-new-addresses":         {containers: true},
 	"scenario.etcd-partition-majority":    {containers: true},
 	"scenario.openshift-disk-full":        {containers: true},

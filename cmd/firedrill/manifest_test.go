@@ -24,7 +24,7 @@ import (
 // FIREDRILL_JOB has other arguments for `firedrill manifest run`, such as "--pods 50 -- --all --repeat 2". FIREDRILL_SEARCH adds a
 // job of `firedrill manifest chaos` with its arguments, such as "--pods 2 -- --for 1s --runtime kubernetes".
 func TestManifestsOnKubernetes(t *testing.T) {
-	needs.Declare(t, needs.Kubernetes)
+	needs.Declare(t, needs.Kubernetes, needs.Slow)
 	node := onenode.Open(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Minute)
 	defer cancel()

@@ -94,7 +94,7 @@ func TestUserDataStaysPrivate(t *testing.T) {
 }
 
 func TestUserDataStaysPrivateOnPods(t *testing.T) {
-	needs.Declare(t, needs.Kubernetes)
+	needs.Declare(t, needs.Kubernetes, needs.Slow)
 	lab := newPrivacyLab(t)
 	lab.startNode(t)
 

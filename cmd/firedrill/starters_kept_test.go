@@ -44,14 +44,7 @@ func runStarterCases(t *testing.T, isSelected func(name string) bool) {
 	}
 }
 
-func isCaseOfCI(name string) bool { return name == "interrupted-rebuild.sh" }
-
 func isKillCase(name string) bool { return strings.HasPrefix(name, "killed-") }
-
-func TestRealHostsFinishAnInterruptedStarterRunbook(t *testing.T) {
-	needs.Declare(t, needs.Docker)
-	runStarterCases(t, isCaseOfCI)
-}
 
 func TestRealHostsSurviveAKillAfterEachPhaseOfAStarter(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
@@ -63,7 +56,7 @@ func TestRealHostsSurviveMistakesWithStarterRunbooks(t *testing.T) {
 		t.Run(initials, func(t *testing.T) {
 			needs.Declare(t, needs.Docker, needs.Slow)
 			runStarterCases(t, func(name string) bool {
-				return initials[0] <= name[0] && name[0] <= initials[2] && !isCaseOfCI(name) && !isKillCase(name)
+				return initials[0] <= name[0] && name[0] <= initials[2] && !isKillCase(name)
 			})
 		})
 	}

@@ -12,6 +12,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
@@ -137,6 +138,7 @@ func yearOfRuns(random *rand.Rand) (runs []jobRun) {
 }
 
 func TestAYearOfPruningRemovesOnlyOwnSurplusAndOldArchives(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const seed, keep = 1, 8
 	strangers := []string{"etcd-20200101T000000Z-m1.tar.age", "etcd-20200101T000000Z-" + production + "-m2.tar.age", "etcd-notes.txt"}
 	runs := yearOfRuns(rand.New(rand.NewPCG(seed, 0)))

@@ -13,6 +13,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // actionOf returns the IAM action that a request needs, or "" for any but these four. See "Required permissions for Amazon S3 API
@@ -37,6 +38,7 @@ func actionOf(r *http.Request) string {
 // inBucket runs commands after the job's functions, with the real aws. Its bucket allows only these actions.
 func inBucket(t *testing.T, actions, commands string) string {
 	t.Helper()
+	needs.Declare(t, needs.CPU)
 	const aws = "/usr/bin/aws" // Debian's is version 2, which asks for more than version 1
 	if _, err := exec.LookPath(aws); err != nil {
 		t.Skip("awscli is missing: install that package")
