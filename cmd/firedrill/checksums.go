@@ -38,7 +38,7 @@ func drillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) pla
 
 // runbookInputs are the inputs of a drill or a sweep. Their checksums are plain, and must be salted before they are stored.
 type runbookInputs struct {
-	reports.PlanInputs
+	status.Inputs
 	sources           sources
 	isOutdatedStarter bool
 	obstacles         func(drill.ClusterFacts) []string
@@ -104,29 +104,22 @@ func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, e
 	if err != nil {
 		return inputs, err
 	}
+	ofReleasedCluster, releasedClusterFiles, err := sums.ReleasedCluster()
+	if err != nil {
+		return inputs, err
+	}
 
 	name := r.plan.Relative(r.settings["runbook"], o.RunbookName)
+	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
 	inputs.isOutdatedStarter = sums.IsOutdatedStarter
 	inputs.obstacles = func(cluster drill.ClusterFacts) []string { return cluster.Obstacles(project) }
-	inputs.Subject = r.plan.Relative(r.settings["cluster"], o.Cluster)
-	inputs.Checksums = r.checksumsOfKeys()
-	inputs.Checksums[status.RunbookKey] = sums.Runbook
-	inputs.Checksums[status.RunbookNameKey] = checksumOf([]string{name})
-	inputs.Checksums[status.UsedFilesKey] = project.Files.Total()
-	inputs.Checksums[status.ClusterKey] = ofCluster
+	inputs.PlanInputs = r.inputsOfRunbook(name, sums.Runbook, r.checksumsOfKeys())
+	addFiles(&inputs.PlanInputs, status.UsedFilesKey, project.Files.Total(), projectDir, project.Files.Contents())
+	addFiles(&inputs.PlanInputs, status.ClusterKey, ofCluster, inputs.Subject, clusterFiles.Contents())
 
-	inputs.Files = map[string]string{name: shortChecksum(sums.Runbook)}
-	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
-	for _, f := range project.Files {
-		inputs.Files[filepath.Join(projectDir, f.Name)] = shortChecksum(f.Content)
-	}
-	for _, f := range clusterFiles {
-		checksum := shortChecksum(f.Content)
-		if f.Content == "" {
-			checksum = status.EmptyDir
-		}
-		inputs.Files[filepath.Join(inputs.Subject, f.Name)] = checksum
-	}
+	inputs.Released = r.inputsOfRunbook(name, sums.Runbook, r.releasedChecksumsOfKeys())
+	addFiles(&inputs.Released, status.UsedFilesKey, project.WithUnread.Total(), projectDir, project.WithUnread.Contents())
+	addFiles(&inputs.Released, status.ClusterKey, ofReleasedCluster, inputs.Subject, releasedClusterFiles.Contents())
 
 	inputs.sources = r.sourcesOfKeys()
 	inputs.sources.variables = withOutsideValues(r.values("env"), r.settings)
@@ -134,9 +127,32 @@ func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, e
 	inputs.sources.options = plannedRunbook(r.settings).WithCache(cache)
 	inputs.sources.options.Runbook.MaskValues = r.command == option.Policy // as in sweepJob
 	inputs.sources.options.Cluster = o.Cluster
-	inputs.sources.addFiles(project.Dir, project.Files.Names()...)
+	inputs.sources.addFiles(project.Dir, project.WithUnread.Names()...) // a document may show which value is a password
 	inputs.sources.addFiles(o.Cluster, clusterFiles.Names()...)
 	return inputs, nil
+}
+
+// inputsOfRunbook adds a runbook's name and checksum to the checksums of the keys.
+func (r planRun) inputsOfRunbook(name, checksum string, ofKeys map[string]string) reports.PlanInputs {
+	ofKeys[status.RunbookKey] = checksum
+	ofKeys[status.RunbookNameKey] = checksumOf([]string{name})
+	return reports.PlanInputs{
+		Subject:   r.plan.Relative(r.settings["cluster"], r.value("cluster")),
+		Checksums: ofKeys,
+		Files:     map[string]string{name: shortChecksum(checksum)},
+	}
+}
+
+// addFiles adds the total checksum of a directory, and a short one of each of its files.
+func addFiles(inputs *reports.PlanInputs, key, total, dir string, contents map[string]string) {
+	inputs.Checksums[key] = total
+	for name, content := range contents {
+		checksum := shortChecksum(content)
+		if content == "" {
+			checksum = status.EmptyDir
+		}
+		inputs.Files[filepath.Join(dir, name)] = checksum
+	}
 }
 
 // drillOptions returns the options that decide which files are copied, and where the runbook runs.
@@ -154,10 +170,25 @@ func (r planRun) drillOptions() (o drill.Options, err error) {
 
 // checksumsOfKeys returns a checksum of each option that is set. Those that say how a runbook is started share one.
 func (r planRun) checksumsOfKeys() map[string]string {
+	return r.checksumsOf(option.Recorded(r.command), func(o option.Option) []string {
+		values := r.comparedValues(o)
+		if o.Is(option.Credential) { // each file adds a check, wherever it is
+			return slices.Repeat([]string{"a file"}, len(values))
+		}
+		return values
+	})
+}
+
+// releasedChecksumsOfKeys is checksumsOfKeys of the releases up to 2a8ddb1, with the exclusions and the paths of credentials.
+func (r planRun) releasedChecksumsOfKeys() map[string]string {
+	return r.checksumsOf(append(option.Recorded(r.command), planfile.Exclude), r.comparedValues)
+}
+
+func (r planRun) checksumsOf(keys []string, valuesOf func(option.Option) []string) map[string]string {
 	checksums := map[string]string{}
 	var arguments []string
-	for _, name := range slices.Sorted(slices.Values(option.Recorded(r.command))) {
-		switch values := r.comparedValues(option.Named(name)); {
+	for _, name := range slices.Sorted(slices.Values(keys)) {
+		switch values := valuesOf(option.Named(name)); {
 		case len(values) == 0:
 		case option.Named(name).Is(option.OfRunbook):
 			arguments = append(arguments, fmt.Sprintf("%s %q", name, values))
@@ -182,10 +213,12 @@ func (r planRun) checksumsOfKeys() map[string]string {
 // comparedValues returns the values of an option in a form that is the same in every checkout, and has no secret from a flag.
 func (r planRun) comparedValues(o option.Option) []string {
 	setting, isInPlan := r.settings[o.Name]
+	if o.Is(option.OfMachine) || o.Name == planfile.Exclude { // what a flag excludes shows in the files
+		return setting.Written()
+	}
+
 	values := r.values(o.Name)
 	switch {
-	case o.Is(option.OfMachine), o.Name == planfile.Exclude: // what a flag excludes shows in the files
-		return setting.Written()
 	case o.Is(option.Supplement) && r.command == option.Rehearse && !isInPlan, len(values) == 0:
 		return nil
 	case o.Name == "env":

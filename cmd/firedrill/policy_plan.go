@@ -93,12 +93,12 @@ func (a *app) addSweepInputs(ctx context.Context, o *policyOptions, s *sweeprun.
 	case today == nil:
 	case s.Stored == nil:
 		s.PlanInputs = new(salt.inputs(today.PlanInputs))
-	case haveSameFiles(s.Salts, *s.Stored.PlanInputs, today.PlanInputs): // a sweep that measured two versions proves neither
+	case haveSameFiles(s.Salts, *s.Stored.PlanInputs, today.Inputs): // a sweep that measured two versions proves neither
 		s.PlanInputs = s.Stored.PlanInputs
 	}
 	s.HasSameFiles = func() bool {
 		now, err := a.sweepInputs(o, s)
-		return err == nil && now != nil && haveSameFiles(s.Salts, *s.PlanInputs, now.PlanInputs)
+		return err == nil && now != nil && haveSameFiles(s.Salts, *s.PlanInputs, now.Inputs)
 	}
 	return nil
 }
@@ -134,11 +134,11 @@ func (a *app) resumedInputs(planFile string, stored *policy.Result) *runbookInpu
 	if err != nil {
 		return nil
 	}
-	return &runbookInputs{PlanInputs: today.SweepInputs}
+	return &runbookInputs{Inputs: today.SweepInputs}
 }
 
-func haveSameFiles(known salts.Known, stored, today reports.PlanInputs) bool {
-	isSame := func(key string) bool { return known.Same(stored.Checksums[key], today.Checksums[key]) }
+func haveSameFiles(known salts.Known, stored reports.PlanInputs, today status.Inputs) bool {
+	isSame := func(key string) bool { return today.Same(known, key, stored.Checksums[key]) }
 	return isSame(status.RunbookKey) && isSame(status.UsedFilesKey) && isSame(status.ClusterKey)
 }
 

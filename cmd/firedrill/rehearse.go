@@ -1,14 +1,17 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
+	"filippo.io/age"
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
@@ -109,6 +112,9 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			if err := a.chooseBackups(c, o, args); err != nil {
 				return err
 			}
+			if unpacking := &o.options.Unpacking; unpacking.AgeIdentity == "" && unpacking.DecryptCommand == "" {
+				unpacking.AgeIdentity = defaultAgeIdentity()
+			}
 			o.options.Version = version()
 			o.options.EtcdArgs = o.hosts.etcdArgs
 			return a.runRehearsal(c.Context(), o)
@@ -121,7 +127,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	config.MarkTypedOnly(f.Lookup("strict")) // FIREDRILL_STRICT and the file's key are for drills, and must not change a rehearsal's verdict
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
-	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt an age-encrypted backup with the keys in this `file`")
+	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt an age-encrypted backup with the keys in this `file` (default: ~/"+ageIdentityName+")")
 	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
 	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "reject a backup that extracts to more than this `size`")
 	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
@@ -161,6 +167,26 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	a.verboseFlag(c)
 	a.quietFlag(c)
 	return c
+}
+
+// ageIdentityName is the file in the user's home directory from which the starter runbooks read the private key.
+const ageIdentityName = "etcd-backup.key"
+
+// defaultAgeIdentity returns that file, or "" if it has no usable key. The backups may need none.
+func defaultAgeIdentity() string {
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return ""
+	}
+	file := filepath.Join(home, ageIdentityName)
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	text, _ := os.ReadFile(file) // an unreadable file has no key
+	if _, err := age.ParseIdentities(bytes.NewReader(text)); err != nil {
+		return ""
+	}
+	return file
 }
 
 // login returns the user of --user, and the password to test.

@@ -40,7 +40,7 @@ func (s *sources) addFiles(dir string, names ...string) {
 func (s *sources) addFilesOf(o drill.Options, plan planfile.Plan) {
 	if sums, err := drill.ReadChecksums(o, plan.Path); err == nil {
 		project, _ := sums.Compared(runbookFilesOf(plan), results.IsOutput)
-		s.addFiles(project.Dir, project.Files.Names()...)
+		s.addFiles(project.Dir, project.WithUnread.Names()...)
 	}
 	_, ofCluster, _ := drill.ClusterChecksums(o)
 	s.addFiles(o.Cluster, ofCluster.Names()...)

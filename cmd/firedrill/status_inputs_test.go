@@ -92,7 +92,8 @@ func TestEveryCopiedFileIsCompared(t *testing.T) {
 		library, file string
 		isCompared    bool
 	}{
-		{"", "runbooks/contacts.md", true},
+		{"", "runbooks/contacts.md", false},
+		{"", "runbooks/contacts.csv", true},
 		{"", "runbooks/checks.d/10 size", true},
 		{"", "runbooks/.env", true},
 		{"", "runbooks/notes/today.txt", false},

@@ -105,7 +105,10 @@ func (a *app) addPlannedRehearsal(p *status.Plan, plan planfile.Plan) error {
 	if err := a.applyRehearsalPlan(c, &o, plan); err != nil {
 		return err
 	}
-	p.Rehearsal = status.Rehearsal{Inputs: rehearsalInputs(plan, c.Flags(), p.Backups.Path).PlanInputs, Limits: *o.options.Limits(), Members: o.options.Members}
+	planned := rehearsalInputs(plan, c.Flags(), p.Backups.Path)
+	p.Rehearsal = status.Rehearsal{Limits: *o.options.Limits(), Members: o.options.Members}
+	p.Rehearsal.Inputs.PlanInputs = planned.PlanInputs
+	p.Rehearsal.Inputs.Released.Checksums = planned.run.releasedChecksumsOfKeys()
 	if o.hosts.Image == "" && o.hosts.EtcdBin == "" {
 		p.Rehearsal.EtcdVersion = cmp.Or(o.hosts.etcdVersion, embedded.Version)
 	}
@@ -131,7 +134,7 @@ func (a *app) addPlannedSweep(p *status.Plan, plan planfile.Plan, cluster drill.
 		p.Size = 0 // the snapshot sets the size
 	}
 	inputs, err := run.runbookInputs(a.cache)
-	p.SweepInputs = inputs.PlanInputs
+	p.SweepInputs = inputs.Inputs
 	return err
 }
 
@@ -154,7 +157,6 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	}
 	today := &harness.Batch{Plan: p.Digest}
 	setInputs(today, inputs.PlanInputs)
-	p.ClusterChecksum = today.Checksums[status.ClusterKey]
 
 	hasSecret := sync.OnceValue(inputs.sources.hasSecret)
 	isPrivate := func(ctx context.Context) bool {
@@ -165,6 +167,7 @@ func (a *app) addPlannedDrills(p *status.Plan, plan planfile.Plan, r request, cl
 	for _, planned := range batch.Planned(append(jobs, more...)) {
 		planned.Batch = today
 		p.Drills = append(p.Drills, planned)
+		p.Inputs = append(p.Inputs, inputs.Inputs)
 		p.IsPrivate = append(p.IsPrivate, isPrivate)
 		p.Limits = append(p.Limits, status.Limits{RTO: r.options.rto, Within: within, Strict: o.Strict, AcceptedHazards: o.AcceptedHazards})
 	}

@@ -51,6 +51,8 @@ func (s *modelApp) writeFiles() {
 	for _, file := range modelInputs[1:] {
 		writeInput(s.t, file, fmt.Sprintf("#!/bin/sh\n# chown, version %d\n", m.versions[file]))
 	}
+	writeInput(s.t, "cluster/cluster.yaml", fmt.Sprintf("ssh-port: %d\n", 22+m.versions["cluster/cluster.yaml"]))
+	writeInput(s.t, "runbooks/contacts.md", fmt.Sprintf("On call at %s\n", s.now))
 	writeInput(s.t, planfile.Name, fmt.Sprintf(`{cluster: ./cluster, backups: backups, rto: %ds, rate: %d, max-result-age: %dd,
   disasters: {data-lost: {runbook: runbooks/data-lost.sh}, quota-exceeded: {runbook: runbooks/quota-exceeded.sh}}}`, m.rto, 40+m.versions["rate"], m.maxAge))
 }

@@ -1,16 +1,22 @@
 package layout
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
 // Checksum returns a SHA-256 of the files in a cluster's directory, or of the name of a built-in cluster. It does not depend on
@@ -20,8 +26,46 @@ func Checksum(name string) (string, error) {
 	return total, err
 }
 
-// Checksums is like Checksum, and also describes each file. An empty directory has no Content.
+// Checksums is like Checksum, and also describes each file. An empty directory has no Content. Both leave out what cannot affect
+// a drill: the comments of cluster.yaml, the documents next to it, and the spare versions of the starter job's files.
 func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
+	return checksums(cache, name, isUnused, valuesOfSettings)
+}
+
+// ReleasedChecksums is like Checksums, but leaves nothing out. Releases up to 2a8ddb1 have stored these.
+func ReleasedChecksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
+	return checksums(cache, name, func(userdir.Copy, string) bool { return false }, bytes.Clone)
+}
+
+func isUnused(dir userdir.Copy, file string) bool {
+	if !strings.Contains(file, "/") {
+		return userdir.IsDocument(file)
+	}
+	_, onNode, _ := strings.Cut(dir.OriginalOf(file), "/")
+	return strings.HasPrefix(onNode, path.Dir(StarterJobScript)+"/") || onNode == StarterJobService || onNode == StarterJobTimer
+}
+
+// valuesOfSettings returns a text that changes only with the keys and values of cluster.yaml.
+func valuesOfSettings(text []byte) []byte {
+	top, err := yamlfile.Read(bytes.NewReader(text))
+	if err != nil { // loading the cluster reports it
+		return text
+	}
+	return appendValues(nil, top)
+}
+
+func appendValues(text []byte, n *yaml.Node) []byte {
+	if n == nil {
+		return text
+	}
+	text = fmt.Appendf(text, "%s %q %d\n", n.ShortTag(), n.Value, len(n.Content))
+	for _, child := range n.Content {
+		text = appendValues(text, child)
+	}
+	return text
+}
+
+func checksums(cache *memo.Cache, name string, omits func(userdir.Copy, string) bool, normalize func([]byte) []byte) (string, userdir.Sums, error) {
 	if slices.Contains(Builtins, name) {
 		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
 	}
@@ -30,7 +74,7 @@ func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 	if err != nil {
 		return "", nil, err
 	}
-	sums, err := dir.Sums(func(file string) bool { return file != BaselineFile && file != settingsFile })
+	sums, err := dir.Sums(func(file string) bool { return file != BaselineFile && file != settingsFile && !omits(dir, file) })
 	if err != nil {
 		return "", nil, err
 	}
@@ -47,6 +91,7 @@ func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", nil, err
 	}
+	text = normalize(text)
 	total := fmt.Sprintf("%x", sha256.Sum256(append(text, ofFiles...)))
 	return total, append(sums, userdir.Sum{Name: settingsFile, Content: fmt.Sprintf("%x", sha256.Sum256(text))}), nil
 }

@@ -30,6 +30,7 @@ type Checksums struct {
 type checksumSource struct {
 	runbook *Runbook
 	files   userdir.Sums
+	cluster string
 }
 
 // ReadChecksums takes the arguments of Load, with the name of the cluster. It does not parse the runbook, and needs none of its
@@ -53,8 +54,13 @@ func ReadChecksums(cache *memo.Cache, file, cluster, plan string, o Options, omi
 		return name != r.Name && !slices.ContainsFunc(elsewhere, func(other string) bool { return strings.HasPrefix(name+"/", other+"/") })
 	})
 	sums.UsedFiles = files.Total()
-	sums.source = &checksumSource{r, files}
+	sums.source = &checksumSource{r, files, cluster}
 	return sums, err
+}
+
+// ReleasedCluster returns layout.ReleasedChecksums of the runbook's cluster.
+func (c Checksums) ReleasedCluster() (string, userdir.Sums, error) {
+	return layout.ReleasedChecksums(c.source.runbook.lister.Cache, c.source.cluster)
 }
 
 // namesOf converts paths to names in r.Files. A link to a file keeps its own name.
@@ -76,6 +82,8 @@ func (r *Runbook) namesOf(paths ...string) (names []string) {
 type Compared struct {
 	Dir   string // absolute, without links
 	Files userdir.Sums
+	// WithUnread also has the documents and the spare versions that the runbook does not read. Releases up to 2a8ddb1 compared them.
+	WithUnread userdir.Sums
 
 	runbook *Runbook
 	code    string // of the runbook and Files, without comments
@@ -84,18 +92,43 @@ type Compared struct {
 // maxSearched is how many bytes of a file are searched for the names of runbooks and programs.
 const maxSearched = 1 << 20
 
-// Compared returns all copied files, except for firedrill's results, and for those of the plan's runbooks that this one does not
-// call. isResult gets the name and the start of a file.
+// Compared returns the copied files. It leaves out firedrill's results, those of the plan's runbooks that this one does not call,
+// and the documents and spare versions that it does not read. isResult gets the name and the start of a file.
 func (c Checksums) Compared(runbooks []string, isResult func(name string, start []byte) bool) (Compared, error) {
+	r := c.source.runbook
+	others := r.namesOf(runbooks...)
+	all, err := c.comparedWithout(nil, others, isResult)
+	all.WithUnread = all.Files
+	unread := slices.DeleteFunc(all.Files.Names(), func(name string) bool {
+		return slices.Contains(others, name) || (!userdir.IsDocument(name) && r.Files.OriginalOf(name) == "")
+	})
+
+	for err == nil && len(unread) > 0 { // a file that is read may name a further one
+		var some Compared
+		some, err = c.comparedWithout(unread, others, isResult)
+		read := readBy(some.code, unread)
+		if len(read) == 0 {
+			some.WithUnread = all.Files
+			return some, err
+		}
+		unread = slices.DeleteFunc(unread, func(name string) bool { return slices.Contains(read, name) })
+	}
+	return all, err
+}
+
+// comparedWithout is Compared for a known list of unread files. others are the names of the plan's runbooks.
+func (c Checksums) comparedWithout(unread, others []string, isResult func(name string, start []byte) bool) (Compared, error) {
 	r := c.source.runbook
 	o := r.Options
 	values := slices.Concat(o.Args, o.Env, o.Input, slices.Sorted(maps.Values(o.Set)))
 	code := []string{r.codeOf(r.Name, r.Source), ": " + strings.Join(values, " ")} // the values are arguments, not commands
 
-	others := r.namesOf(runbooks...)
 	uncalled := map[string]string{}
 	var files userdir.Sums
 	for _, f := range c.source.files {
+		if slices.Contains(unread, f.Name) {
+			continue
+		}
 		if f.Link != "" {
 			files = append(files, f)
 			continue

@@ -49,6 +49,15 @@ func (s Sums) Names() (names []string) {
 	return names
 }
 
+// Contents returns the Content of each file, by its name.
+func (s Sums) Contents() map[string]string {
+	contents := map[string]string{}
+	for _, f := range s {
+		contents[f.Name] = f.Content
+	}
+	return contents
+}
+
 // Total returns one SHA-256 of all files, in hex.
 func (s Sums) Total() string {
 	total := sha256.New()

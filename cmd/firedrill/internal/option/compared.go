@@ -13,6 +13,7 @@ var exemptions = []struct {
 	reason   string
 }{
 	{Test | Policy, "cluster runbook", "their files are compared instead"},
+	{Test | Policy, "exclude", "the files that remain are compared instead"},
 	{Test, "victim replacement complication twice", "they choose the drills, and each drill has its own row"},
 	{Test, "rto within strict accept-hazard", evaluated},
 	{Policy, "rto rpo interval sizes", evaluated},

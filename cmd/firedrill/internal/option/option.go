@@ -114,6 +114,8 @@ const (
 	OfMachine
 	// Supplement options add credentials or a check to a rehearsal. It still counts for a plan that lacks the key.
 	Supplement
+	// Credential options name files with secrets, which each user keeps at their own path. `firedrill status` only counts them.
+	Credential
 	// OfRunbook options control how a runbook runs in system containers.
 	OfRunbook
 	// OfPage options apply to Markdown runbooks.

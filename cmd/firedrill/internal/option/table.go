@@ -161,8 +161,8 @@ var table = []Option{
 	{Name: "min-keys", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection},
 	{Name: "expect-revision-at-least", Commands: Rehearse},
 	{Name: "expect-key", Commands: Rehearse, Plan: RehearseSection},
-	{Name: "encryption-config", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Path | Supplement},
-	{Name: "token-file", Commands: Rehearse, Plan: RehearseSection, Traits: Path | Supplement},
+	{Name: "encryption-config", Commands: Rehearse, Usual: Rehearse, Plan: RehearseSection, Traits: Path | Supplement | Credential},
+	{Name: "token-file", Commands: Rehearse, Plan: RehearseSection, Traits: Path | Supplement | Credential},
 	{Name: "no-keys", Commands: Rehearse, Plan: RehearseSection},
 
 	// Flags of other commands that have a trait. Completion, whose only flag is --no-descriptions, must not need the

@@ -13,7 +13,7 @@ import (
 // lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
 func (s *Status) lastDiff() (last clusterdiff.Result) {
 	for _, diff := range s.stored.Diffs {
-		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.Salts.Same(diff.Checksum, s.plan.ClusterChecksum)
+		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.isCurrentCluster(diff.Checksum)
 		if isOfPlan && diff.Time.After(last.Time) {
 			last = diff
 		}
@@ -35,7 +35,7 @@ func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
 		row.State = Passed
 		row.Detail = describeMatch(last)
 		row.isForeign = s.plan.Salts.IsForeign(last.Checksum)
-		if s.plan.Salts.Differs(last.Checksum, s.plan.ClusterChecksum) {
+		if !row.isForeign && !s.plan.isCurrentCluster(last.Checksum) {
 			row.Changes = []string{ClusterKey}
 		}
 		row.applyChanges()

@@ -7,6 +7,9 @@
 // A drill's inputs include the other runbooks that its runbook calls. A computed command counts as a call of every runbook, and
 // so does `ls` or `find` in the project.
 //
+// A document, or a FILE.old or FILE.new next to its FILE, is an input only if the code names it or lists its directory. So is a
+// document whose extension the code appends to a computed name, and a .txt file in a directory that the code names.
+//
 // Next to a plan, `run`, `policy` and `rehearse` count too if their arguments name its cluster and runbook, or its backups. `run`
 // and `policy` must also repeat its `exclude`, `base-image`, `no-user-namespace` and `kubernetes-bin`. A failed rehearsal counts
 // whatever its flags, because the backups change daily.

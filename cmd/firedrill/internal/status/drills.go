@@ -52,8 +52,8 @@ func (s *Status) drillRequirements() (all []*requirement) {
 		key := keyOf(run.Drill)
 		runs[key] = append(runs[key], run)
 	}
-	for _, planned := range s.plan.Drills {
-		assess := func(run *results.Run) Row { return s.plan.assessDrill(planned, run) }
+	for i, planned := range s.plan.Drills {
+		assess := func(run *results.Run) Row { return s.plan.assessDrill(planned, s.plan.Inputs[i], run) }
 		all = append(all, &requirement{runs: runs[keyOf(&planned)], assess: assess})
 	}
 	return all
@@ -93,7 +93,7 @@ func (s *Status) hasPrivateRun() bool {
 	})
 }
 
-func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
+func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Run) Row {
 	row := rowOf("", run)
 	r := run.Drill
 	limits, _ := p.limitsOf(&planned)
@@ -102,9 +102,9 @@ func (p *Plan) assessDrill(planned reports.Report, run *results.Run) Row {
 	}
 
 	stored := inputsOf(r.Batch)
-	today := inputsOf(planned.Batch)
 	isOlder := stored.Subject == "" // that version recorded fewer inputs, but a digest of the plan
 	if isOlder {
+		today.Checksums = maps.Clone(today.Checksums)
 		delete(today.Checksums, RunbookNameKey)
 	}
 	row.compare(option.Test, p.Salts, stored, today)

@@ -25,14 +25,14 @@ type Plan struct {
 	Salts        salts.Known // compare stored checksums with those of this plan
 	MaxResultAge time.Duration
 
-	Cluster         Location
-	ClusterChecksum string
-	IsImported      bool     // the cluster is a copy of real nodes
-	HasStarterJob   bool     // its backup job is not from the nodes, which may lack it
-	MemberNames     []string // nil for a built-in cluster
+	Cluster       Location
+	IsImported    bool     // the cluster is a copy of real nodes
+	HasStarterJob bool     // its backup job is not from the nodes, which may lack it
+	MemberNames   []string // nil for a built-in cluster
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
+	Inputs         []Inputs                     // of each of Drills
 	Limits         []Limits                     // of each of Drills
 	IsPrivate      []func(context.Context) bool // whether each of Drills needs the private salt; it searches the inputs
 	Obstacles      []Obstacle
@@ -48,7 +48,7 @@ type Plan struct {
 	Size        policy.Size // of the largest database that it measures; 0: unknown
 	HasOwnData  bool        // it measures a snapshot of the user's
 	RTO         time.Duration
-	SweepInputs reports.PlanInputs
+	SweepInputs Inputs
 }
 
 // Location is the cluster or the backups of a plan.
@@ -66,7 +66,7 @@ type Limits struct {
 
 // Rehearsal is what `firedrill rehearse` would use without any flag.
 type Rehearsal struct {
-	Inputs      reports.PlanInputs
+	Inputs      Inputs
 	Limits      reports.RehearsalLimits
 	Members     int
 	EtcdVersion string // "": an image or a directory supplies etcd
@@ -104,7 +104,12 @@ func (p *Plan) owns(r *reports.Report) bool {
 }
 
 func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
-	return r.Batch != nil && p.Salts.Same(r.Batch.Checksums[ClusterKey], p.ClusterChecksum)
+	return r.Batch != nil && p.isCurrentCluster(r.Batch.Checksums[ClusterKey])
+}
+
+// isCurrentCluster reports whether a stored checksum is of today's cluster, which all drills share.
+func (p *Plan) isCurrentCluster(checksum string) bool {
+	return len(p.Inputs) > 0 && p.Inputs[0].Same(p.Salts, ClusterKey, checksum)
 }
 
 // limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.
