@@ -68,6 +68,10 @@ func callsKnownProgram(call *syntax.CallExpr) bool {
 	for _, word := range call.Args {
 		argv = append(argv, word.Lit())
 	}
+	return isKnownProgram(argv)
+}
+
+func isKnownProgram(argv []string) bool {
 	isKnown := func(c shellscan.Call) bool { return !c.Is(shellscan.Other) }
 	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), isKnown)
 }

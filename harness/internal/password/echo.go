@@ -8,8 +8,11 @@ import (
 
 var (
 	echoedCommand = lazyregexp.New(`^\++ `)
-	// echoedAssignment captures the text before the value.
-	echoedAssignment = lazyregexp.New(`^(\++ ` + beforeValue + `).?`)
+	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
+	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]\w+\+?=| : )`)
+	leadingAssignment = lazyregexp.New(`^` + beforeValue)
+	// opensQuote does not match an apostrophe within a word, which dash prints as it is.
+	opensQuote = lazyregexp.New(`[ =(]'`)
 )
 
 // echoFilter masks the assignments that `set -x` prints, because the output does not show whether they come from a sourced file.
@@ -19,7 +22,7 @@ type echoFilter struct {
 
 // withoutEchoedValues applies an echoFilter to a whole text.
 func withoutEchoedValues(output string) string {
-	if !strings.Contains(output, "+ ") {
+	if !strings.HasPrefix(output, "+") && !strings.Contains(output, "\n+") {
 		return output
 	}
 	var filter echoFilter
@@ -41,14 +44,16 @@ func (f *echoFilter) line(line string) string {
 	}
 
 	f.inValue = false
-	match := echoedAssignment.FindStringSubmatch(text)
-	if match == nil {
+	before := echoedValue.FindString(text)
+	if _, command, _ := strings.Cut(text, " "); before == "" || (!togglesQuote && showsNoValue(command)) {
 		return line
 	}
-	// dash prints the assignments for one command on that command's line, and quotes nothing.
-	if _, command, _ := strings.Cut(text, " "); !togglesQuote && WithoutValues(command) == command {
-		return line
-	}
-	f.inValue = togglesQuote && strings.Contains(match[0], "'")
-	return strings.ReplaceAll(match[1], "'", "") + mask + lineBreak
+	f.inValue = togglesQuote && opensQuote.MatchString(text)
+	return strings.ReplaceAll(before, "'", "") + mask + lineBreak
+}
+
+// showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.
+func showsNoValue(command string) bool {
+	isUnderstood := leadingAssignment.MatchString(command) || isKnownProgram(strings.Fields(command))
+	return isUnderstood && !strings.HasPrefix(command, ": ") && WithoutValues(command) == command
 }

@@ -15,6 +15,16 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		`+ A={"id":"one", "n":1}`:                                  "+ A=***",
 		"+ export 'A=\none'\n+ ls":                                 "+ export A=***\n***\n+ ls",
 		"+ A=two words":                                            "+ A=***",
+		"+ : one":                                                  "+ : ***",
+		"+ export A B=one":                                         "+ export A B=***",
+		"+ export A=one 'B=two\nthree'\n+ ls":                      "+ export A=***\n***\n+ ls",
+		"+[3]A=one":                                                "+[3]A=***",
+		"+(.env:3): A=one":                                         "+(.env:3): A=***",
+		"+ 12:00:01 main(): A='one\ntwo'":                          "+ 12:00:01 main(): A=***\n***",
+		"+ A=":                                                     "+ A=",
+		"+ local tries=3":                                          "+ local tries=3",
+		"+ dd if=a.db of=b.db":                                     "+ dd if=a.db of=b.db",
+		"+ upload --to=/srv":                                       "+ upload --to=/srv",
 		"+ ETCDCTL_API=3 etcdctl get a":                            "+ ETCDCTL_API=3 etcdctl get a",
 	} {
 		if got := new(Masker).Text(output); got != want || new(Masker).Text(got) != got {

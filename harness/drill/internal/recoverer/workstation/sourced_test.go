@@ -20,7 +20,10 @@ COPY=$PLAIN
 DIR=/srv/backups
 echo loaded
 `
-	for _, source := range []string{". ./settings", "set -a; source settings", "set -x; . ./settings", ". <(cat settings)", "f() { . ./settings; }; f"} {
+	for _, source := range []string{
+		". ./settings", "set -a; source settings", ". <(cat settings)", "f() { . ./settings; }; f",
+		"set -x; . ./settings", "PS4='+ ${BASH_SOURCE}:${LINENO}: '; set -x; . ./settings", "PS4='$LINENO: '; set -x; . ./settings",
+	} {
 		var printed strings.Builder
 		tr := &trace{out: &printed, seen: newSightings(), sourced: new(sync.Map)}
 		tr.secrets.passwords = &password.Masker{}
@@ -29,7 +32,7 @@ echo loaded
 			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script, "settings": settings,
 		}))
 
-		got := "\n" + printed.String()
+		got := "\n" + tr.secrets.passwords.Text(printed.String())
 		for _, c := range tr.recent {
 			got += fmt.Sprintln(c.event.text, c.event.expanded)
 		}

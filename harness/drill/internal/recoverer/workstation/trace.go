@@ -70,7 +70,6 @@ type trace struct {
 	lastChange      string         // the last command that may change something
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
-	hidden          hiddenValue
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -100,7 +99,7 @@ func (t *trace) Write(p []byte) (int, error) {
 var ownPaths = lazyregexp.New(tracedFile + `(?:\.\d+)?: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
-	p = t.hidden.filter(ownPaths.ReplaceAll(p, nil))
+	p = ownPaths.ReplaceAll(p, nil)
 	_, _ = t.out.Write(p) // these writers cannot fail
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {

@@ -43,6 +43,8 @@ __firedrill_trace() {
     words=(${BASH_COMMAND:0:200})
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
     [[ ${FUNCNAME[1]} != source || ${BASH_SOURCE[2]-} == /usr/local/lib/firedrill/page ]] || flags+=s
+    # The script can see this change. It is needed, because a value that set -x prints is masked only after a plus sign.
+    [[ $flags != *s || ${PS4-} == +* ]] || builtin printf -v PS4 '+ %s' "${PS4-}"
     case $BASH_COMMAND in # only a command with the action shellscan.Asks needs this flag
         *read* | *mapfile* | *select*) [[ /dev/stdin -ef /usr/local/lib/firedrill/input ]] && flags+=i ;;
     esac
