@@ -5,9 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -54,7 +53,7 @@ func namedByAPIServer(m Member) (paths []string) {
 			}
 		}
 		for _, name := range named {
-			paths = append(paths, mountedFrom(start, name))
+			paths = append(paths, staticpod.MountedFrom(start.Content, name))
 		}
 	}
 	return paths
@@ -64,38 +63,8 @@ func namedByAPIServer(m Member) (paths []string) {
 func EncryptionConfig(m Member) string {
 	for _, f := range apiServerFiles(m) {
 		if match := encryptionFlag.FindStringSubmatch(f.text()); match != nil {
-			return mountedFrom(f, match[1])
+			return staticpod.MountedFrom(f.Content, match[1])
 		}
 	}
 	return ""
-}
-
-// mountedFrom returns the host's path for a path in a static Pod. A path outside the Pod's volumes, or of a unit, stays as it is.
-func mountedFrom(manifest File, inside string) string {
-	var pod struct {
-		Spec struct {
-			Containers []struct {
-				VolumeMounts []struct{ Name, MountPath string }
-			}
-			Volumes []struct {
-				Name     string
-				HostPath struct{ Path string }
-			}
-		}
-	}
-	_ = yaml.Unmarshal(manifest.Content, &pod) // a unit is not YAML
-
-	onHost, longest := inside, ""
-	for _, c := range pod.Spec.Containers {
-		for _, mount := range c.VolumeMounts {
-			dir := strings.TrimSuffix(mount.MountPath, "/")
-			for _, v := range pod.Spec.Volumes {
-				if v.Name == mount.Name && v.HostPath.Path != "" && len(dir) > len(longest) && strings.HasPrefix(inside+"/", dir+"/") {
-					onHost = path.Join(v.HostPath.Path, inside[len(dir):])
-					longest = dir
-				}
-			}
-		}
-	}
-	return onHost
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -73,7 +74,7 @@ func IrreplaceableFiles(m Member) []string {
 			named = append(named, f.Path)
 		}
 		if match := signingKeyFlag.FindStringSubmatch(f.text()); match != nil {
-			named = append(named, mountedFrom(f, match[1]))
+			named = append(named, staticpod.MountedFrom(f.Content, match[1]))
 		}
 	}
 	return slices.DeleteFunc(KubernetesFiles(m), func(name string) bool {

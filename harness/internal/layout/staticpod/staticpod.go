@@ -247,6 +247,20 @@ func (p Pod) OnHost(inside string) (onHost string, by *Mount) {
 	return path.Join(best.OnHost, strings.TrimPrefix(inside, best.Inside)), by
 }
 
+// MountedFrom returns the host's path for a path in any container of a manifest. The path stays as it is if it is outside the
+// volumes, or if the text is not a manifest.
+func MountedFrom(text []byte, inside string) string {
+	var m manifest
+	_ = yaml.Unmarshal(text, &m) // it then has no containers
+	for _, c := range m.Spec.Containers {
+		mounts, _ := m.mounts(c) // a Pod with an undefined volume mounts nothing
+		if onHost, by := (Pod{Mounts: mounts}).OnHost(inside); by != nil {
+			return onHost
+		}
+	}
+	return inside
+}
+
 // Translated returns arguments or variables, with the container's paths in them translated to the host's.
 func (p Pod) Translated(words []string) []string {
 	words = slices.Clone(words)
