@@ -69,6 +69,11 @@ func (c Call) Is(actions ...Action) bool { return slices.Contains(actions, c.Act
 // ReadOnly reports whether a call is known to change nothing but its own shell.
 func (c Call) ReadOnly() bool { return !c.Unparsed && c.Action.Purpose() <= Guard }
 
+// DiscardsResponse reports whether a call is a request by curl whose response goes to no file and to no other command.
+func (c Call) DiscardsResponse() bool {
+	return c.Program == "curl" && !savesResponse(c.Args) && (c.Output == Shown || c.Output == Discarded)
+}
+
 // Outermost returns the program that the text's own shell starts for a call: its first wrapper, or else its program.
 func (c Call) Outermost() string {
 	if len(c.Wrappers) > 0 {

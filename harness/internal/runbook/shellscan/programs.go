@@ -380,7 +380,7 @@ func isShow(args []string) bool {
 
 // savesResponse reports whether curl writes a file.
 func savesResponse(args []string) bool {
-	return hasFlag("-O --remote-name")(args) || slices.ContainsFunc(Values(args, "-o", "--output"), isFile)
+	return hasFlag("-O --remote-name --remote-name-all")(args) || slices.ContainsFunc(Values(args, "-o", "--output"), isFile)
 }
 
 // startsNoCommand reports whether tmux has no operand but its subcommand.

@@ -21,7 +21,6 @@ var (
 	missingSecret = lazyregexp.New(`(?i)/secrets/[\w./-]+'?: no such file`)
 	failedStatus  = lazyregexp.New(` ; code=\w+ ; status=[1-9]`)
 	hostWord      = lazyregexp.New(`[\w.-]+`)
-	writesFile    = lazyregexp.New(`^(-[A-Za-z]*[oO]|--output|--remote-name)`) // the options of curl
 	// enablesAuth matches the call in etcdctl, in etcd's HTTP API and in its client libraries.
 	enablesAuth = lazyregexp.New(`(?i)auth[\W_]*enable|enable[\W_]*auth`)
 )
@@ -55,22 +54,12 @@ func onlyNotifies(m layout.Member, server string) bool {
 			}
 			isNamed = true
 			guardsMore := i+1 < len(calls) && calls[i+1].Ignored // as in A && B || true
-			if !c.Ignored || guardsMore || keepsResponse(c) {
+			if !c.Ignored || guardsMore || !c.DiscardsResponse() {
 				return false
 			}
 		}
 	}
 	return isNamed && m.Container == nil
-}
-
-// keepsResponse is false only for a call of curl that shows or discards the response.
-func keepsResponse(c shellscan.Call) bool {
-	for i, arg := range c.Args {
-		if writesFile.MatchString(arg) && !slices.Equal(c.Args[i+1:min(i+2, len(c.Args))], []string{"/dev/null"}) {
-			return true
-		}
-	}
-	return c.Program != "curl" || (c.Output != shellscan.Shown && c.Output != shellscan.Discarded)
 }
 
 // recordFailedSetup records whether the first start went on after a step that cannot work in a drill, as a script without `set -e` does.
