@@ -47,9 +47,6 @@ var (
 		`|(?:can't cd to|cannot open|(?:no such file or directory|permission denied):) '?(/[^\s':]+)`)
 )
 
-// exitNotFound is the status of a program that the shell did not find. Package scope decides about programs.
-const exitNotFound = 127
-
 // NodeState returns what the command at fault did not find of the state that a job builds on: a mount, a file that the job only
 // uses, or earlier backups. Otherwise it returns "". Unlike a runbook, a job meets that state in each run in production.
 func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
@@ -66,7 +63,7 @@ func NodeState(job *harness.BackupJobRecord, trace *harness.JobTrace) string {
 	if missedMount || notMounted.MatchString(printed) {
 		return "your mounts"
 	}
-	if m := inaccessible.FindStringSubmatch(printed); m != nil && fault.ExitCode != exitNotFound {
+	if m := inaccessible.FindStringSubmatch(printed); m != nil && fault.ExitCode != traced.ExitNotFound { // package scope decides about programs
 		if file := m[1] + m[2]; !isOutput(job, file) || !missesInput(fault, printed) {
 			return file + " as your nodes may have it"
 		}

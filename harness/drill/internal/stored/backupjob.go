@@ -31,12 +31,7 @@ func withDoubt(job *harness.BackupJobRecord, f harness.JobFailure, trace harness
 		trace.Sightings = trace.Sightings[:at] // the later ones may follow from it
 	}
 
-	var names []string
-	for _, l := range lack.OfRunbook(lack.AsRunbook(&trace), nil) {
-		if name := lack.Describe(l); l.Fatal && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
+	names := describeFatal(lack.OfRunbook(lack.AsRunbook(&trace), nil))
 	if len(names) == 0 && offPath != "" {
 		f.OffPath = offPath
 	} else if missing := cmp.Or(words.And(names), lack.NodeState(job, &trace)); missing != "" {

@@ -24,17 +24,21 @@ func withLacks(ev *harness.Evidence) *harness.Evidence {
 
 // missingDependency excuses a runbook that did not pass, if a dependency that it may have needed was missing.
 func missingDependency(ev *harness.Evidence, verdict harness.Verdict) *excuse {
-	var names []string
-	for _, l := range ev.Runbook.FatalLacks() {
-		if name := lack.Describe(l); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-
+	names := describeFatal(ev.Runbook.Lacks)
 	if len(names) == 0 || hasPassed(ev, verdict) {
 		return nil
 	}
 	return &excuse{subject: "the runbook", reason: "the drill's machines lack " + words.And(names), unexplained: unexplainedByLacks(ev)}
+}
+
+// describeFatal names the missing dependencies that a runbook or a backup job may have needed, each once.
+func describeFatal(lacks []harness.Lack) (names []string) {
+	for _, l := range lacks {
+		if name := lack.Describe(l); l.Fatal && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // unexplainedByLacks returns the checks whose violation the missing dependencies cannot explain: permanent harm, and the

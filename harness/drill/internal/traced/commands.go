@@ -77,8 +77,7 @@ func SavesSnapshot(c harness.TracedCommand) bool {
 // Notifies reports whether a command sends a notification or a request, such as a ping of a monitor.
 func Notifies(c harness.TracedCommand) bool {
 	return has(c.Text, func(call shellscan.Call) bool {
-		fetches := call.Program == "curl" || call.Program == "wget"
-		return call.Is(shellscan.Notifies, shellscan.Sends) || (fetches && !call.Substituted && !call.Is(shellscan.Downloads))
+		return call.Is(shellscan.Notifies, shellscan.Sends) || (call.Program == "curl" && !call.Substituted && !call.Is(shellscan.Downloads))
 	})
 }
 

@@ -20,8 +20,8 @@ type Fault struct {
 	Guard bool
 }
 
-// exitNotFound is the status of a command that the shell did not find.
-const exitNotFound = 127
+// ExitNotFound is the status of a command that the shell did not find.
+const ExitNotFound = 127
 
 // Fault returns the command at fault in the whole trace of a script, which may have exited with status 0. A failed program comes
 // first. Next is the last removal, if the script's files are gone. Last is the test or the `exit` at which the script stopped.
@@ -95,7 +95,7 @@ func (s Script) failedProgram(stop int) int {
 
 // isError reports whether a command failed, and did not just answer a question with "no".
 func isError(c harness.TracedCommand) bool {
-	return c.Failed && !Exits(c.Text) && (c.ExitCode == exitNotFound || !has(c.Text, shellscan.Call.Answers))
+	return c.Failed && !Exits(c.Text) && (c.ExitCode == ExitNotFound || !has(c.Text, shellscan.Call.Answers))
 }
 
 // makesUpFor reports whether s, the commands after a failed one, ignore it, repeat it with success, or run an alternative in the
@@ -142,7 +142,7 @@ func (s Script) EndedForProbe(place string) bool {
 	if len(s) == 0 {
 		return false
 	}
-	if at := s.failedProgram(s.stop()); at >= 0 && s[at].ExitCode != exitNotFound {
+	if at := s.failedProgram(s.stop()); at >= 0 && s[at].ExitCode != ExitNotFound {
 		return false
 	}
 	last := s[len(s)-1]
@@ -178,22 +178,25 @@ func (s Script) Obstacles() (ending, tested Script) {
 		})
 	}
 	for i, c := range s {
-		if c.Tested && (isError(c) || (c.Failed && probes(c.Text))) && !s.IsIgnored(i) && !s[i+1:].repeats(c) {
+		if c.Tested && (isError(c) || (c.Failed && probes(c.Text))) && s.isUnresolved(i) {
 			tested = append(tested, c)
 		}
 	}
 	return ending, tested
 }
 
-// Errors returns the commands that failed, unless the script ignored that, or repeated them with success.
-func (s Script) Errors() (failed Script) {
+// MissedProgram reports whether a script did not find a program, other than for a notification, and did not ignore that.
+func (s Script) MissedProgram() bool {
 	for i, c := range s {
-		if isError(c) && !s.IsIgnored(i) && !s[i+1:].repeats(c) {
-			failed = append(failed, c)
+		if isError(c) && c.ExitCode == ExitNotFound && !Notifies(c) && s.isUnresolved(i) {
+			return true
 		}
 	}
-	return failed
+	return false
 }
+
+// isUnresolved reports whether a script neither ignored the failure at an index, nor repeated that command with success.
+func (s Script) isUnresolved(at int) bool { return !s.IsIgnored(at) && !s[at+1:].repeats(s[at]) }
 
 // repeats reports whether s, the commands after a failed one, run it again with success.
 func (s Script) repeats(failed harness.TracedCommand) bool {

@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // explain runs a failed job again, and records its trace. The failure gets the line that starts the job, which the evaluation
@@ -27,7 +26,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	if err != nil {
 		return err
 	}
-	f.Output = words.Clip(words.ErrorIn(j.site.Recorder.Passwords.Known(printed)), maxQuote)
+	f.Output = errorIn(j.site, printed)
 	f.Doubt = r.doubt
 	if r.notStarted || r.doubt != "" {
 		return nil

@@ -120,7 +120,7 @@ func (k *inKubernetes) resultOf(p cronjob.Pod) result {
 		}
 	}
 	r.output += decisive.Output
-	r.message = lastLine(k.site.Recorder.Passwords.Known(decisive.Output))
+	r.message = errorIn(k.site, decisive.Output)
 	for _, c := range k.manifests.Containers() {
 		if c.Name == decisive.Name {
 			r.line = k.lineOf(c)

@@ -69,7 +69,7 @@ func (o *onHosts) start(ctx context.Context, h jobHost, c conditions) result {
 	defer cancel()
 	r := o.starter.start(limited, h, c)
 	r.host = h.machine.Name()
-	r.message = lastLine(r.output)
+	r.message = errorIn(o.site, r.output)
 	if r.unscheduled == "" {
 		r.line = jobLine{h.job.Command, h.job.Place}
 	}

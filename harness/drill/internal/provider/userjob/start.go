@@ -53,7 +53,7 @@ type result struct {
 	host        string
 	code        int
 	output      string
-	message     string // the last output line of the part that determined code
+	message     string // the error of the part that determined code
 	unscheduled string // why it was not started
 	timedOut    bool
 	err         error // an error of firedrill, not of the job
@@ -89,6 +89,11 @@ func (h jobHost) whyIdle(ctx context.Context, unit string) (string, error) {
 
 // maxQuote is how many characters of a line are recorded.
 const maxQuote = 300
+
+// errorIn returns the error in a job's output. It is chosen as for a command of a runbook.
+func errorIn(s *site.Site, output string) string {
+	return words.Clip(words.ErrorIn(s.Recorder.Passwords.Known(output)), maxQuote)
+}
 
 func lastLine(output string) string {
 	return words.Clip(words.LastLine(strings.TrimSpace(output)), maxQuote)

@@ -14,42 +14,29 @@ import (
 // backups in each of its locations. Then only a further removal counts as left out.
 func (r Run) StoppedEarly(exitCode int, pruned bool) bool {
 	commands, _ := r.Commands(exitCode)
-	mayHaveStopped := exitCode != 0 && !pruned // so did a wrapper, a program that is not traced, or the unit's next command
-	if len(commands) == 0 {
-		return mayHaveStopped
-	}
+	script := traced.Script(commands)
+	ending, tested := script.Obstacles()
+	isWork := func(c harness.TracedCommand) bool { return !traced.Notifies(c) }
 
-	mayPrune := func(c shellscan.Call) bool {
-		return c.Is(shellscan.Removes) || (!pruned && c.Is(shellscan.Other, shellscan.Moves))
-	}
-	matters := func(c harness.TracedCommand) bool { return !pruned || !traced.Notifies(c) }
-	ending, tested := traced.Script(commands).Obstacles()
-	if mayHaveStopped && slices.ContainsFunc(ending, func(c harness.TracedCommand) bool { return !traced.Notifies(c) }) {
+	// The pruning may be a missing program, a program that is not traced, or the next command of a wrapper or a unit.
+	failed := exitCode != 0 && (len(script) == 0 || slices.ContainsFunc(ending, isWork))
+	if !pruned && (failed || script.MissedProgram()) {
 		return true
 	}
 
-	if !pruned && slices.ContainsFunc(traced.Script(commands).Errors(), failedToPrune) {
-		return true
-	}
-
+	matters := func(c harness.TracedCommand) bool { return !pruned || isWork(c) }
 	var skipped []shellscan.Call
 	if slices.ContainsFunc(ending, matters) {
-		skipped = r.skippedAfter(commands[len(commands)-1], true)
+		skipped = r.skippedAfter(script[len(script)-1], true)
 	}
 	for _, c := range tested {
 		if matters(c) {
 			skipped = append(skipped, r.skippedAfter(c, false)...)
 		}
 	}
-	return slices.ContainsFunc(skipped, mayPrune)
-}
-
-// exitNotFound is the status of a program that the shell did not find.
-const exitNotFound = 127
-
-// failedToPrune reports whether a failed command may itself be the pruning. A missing program could have done anything.
-func failedToPrune(c harness.TracedCommand) bool {
-	return c.ExitCode == exitNotFound && !traced.Notifies(c)
+	return slices.ContainsFunc(skipped, func(c shellscan.Call) bool {
+		return c.Is(shellscan.Removes) || (!pruned && c.Is(shellscan.Other, shellscan.Moves))
+	})
 }
 
 // skippedAfter returns the calls that follow a command in the scripts, and never ran. Unless the run ended at that command, they
