@@ -54,8 +54,9 @@ func TestPlanningReadsAndAnalyzesItsInputsOnce(t *testing.T) {
 		code     int
 		analyses map[string]int
 	}{
-		// member-lost has three victims on two sets of hosts. Two more disasters each pass another victim.
-		{"test --dry-run", exitHeld, map[string]int{"restore.sh": 1, "rebuild.sh": 1, "replace-member.sh": 8, "free-quota.sh": 1}},
+		// member-lost has three victims on two sets of hosts. Two more disasters each pass a different victim.
+		// A rollback passes other arguments than a restore.
+		{"test --dry-run", exitHeld, map[string]int{"restore.sh": 2, "rebuild.sh": 1, "replace-member.sh": 8, "free-quota.sh": 1}},
 		{"run member-lost --cluster ./cluster --runbook runbooks/replace-member.sh --victim each --dry-run", exitHeld, map[string]int{"replace-member.sh": 1}},
 		{"status", exitInconclusive, map[string]int{"replace-member.sh": 0}},
 	} {

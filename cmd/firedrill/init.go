@@ -39,7 +39,7 @@ func (a *app) initCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: "write a plan and runbooks for your cluster, or an example",
-		Long: "Write firedrill.yaml with its schema, runbooks for six disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
+		Long: "Write firedrill.yaml with its schema, runbooks for seven disasters, and a workflow for GitHub Actions, here or into DIR.\n" +
 			"In a Git repository, the workflow goes into .github at the repository's root. Nothing is overwritten.\n\n" +
 			"--from first copies the configuration of your nodes over ssh. Like `firedrill cluster import`, it is read-only.\n" +
 			"If it finds no backup job, init adds one to the cluster's directory, and writes a script that installs it.\n" +

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
 func TestANewPlanVariesVictimsAndReplacements(t *testing.T) {
@@ -26,12 +27,12 @@ func TestANewPlanVariesVictimsAndReplacements(t *testing.T) {
 		"quorum-lost [m1 m3] prepared", "quorum-lost [m1 m3] booted", "quorum-lost [m1 m3] none",
 		"member-lost [m1] booted", "member-lost [m2] booted", "member-lost [m3] booted",
 		"member-lost [m1] new", "member-lost [m2] new", "member-lost [m3] new",
-		"member-corrupt [m2]", "member-unstartable [m3]", "quota-exceeded [m1 m2 m3]",
+		"member-corrupt [m2]", "member-unstartable [m3]", "quota-exceeded [m1 m2 m3]", "prefix-deleted [m1 m2 m3]",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("drills (- want, + got):\n%s", diff)
 	}
-	p.same("the number of drills", batch.Count(p.jobs), "15")
+	p.same("the number of drills", batch.Count(p.jobs), "16")
 }
 
 func TestANewPlanOmitsWhatADrillRefuses(t *testing.T) {
@@ -108,5 +109,23 @@ func TestASurpriseVariesAVictimThatTheRunbookIsGiven(t *testing.T) {
 		if varies != c.varies {
 			t.Errorf("%+v: got varies = %t", c, varies)
 		}
+	}
+}
+
+func TestANewPlanRollsBackADeletion(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("test prefix-deleted", exitHeld)
+	j := p.jobs[0]
+	o := j.Options
+	p.same("the drill", []any{o.RunbookName, o.Runbook.Args, o.Runbook.Input, o.Strict},
+		"[runbooks/restore.sh [--roll-back {backup-before-deletion}] [discard yes] true]")
+	if err := drill.Validate(j.Scenario, o); err != nil {
+		t.Error(err)
+	}
+
+	p.call("test data-lost", exitHeld)
+	const want = "{backup-before-deletion} in --arg has no value, because the scenario deletes no keys"
+	if err := drill.Validate(p.jobs[0].Scenario, o); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("with the arguments in data-lost, got the error %v, want %q", err, want)
 	}
 }

@@ -105,10 +105,10 @@ func rtoOf(j batch.Job) time.Duration {
 
 func TestCommandsShareThePlansObjectives(t *testing.T) {
 	p := newPlanApp(t)
-	p.edit("quota-exceeded:", "quota-exceeded:\n    rto: 30s")
+	p.edit("prefix-deleted:", "prefix-deleted:\n    rto: 30s")
 	p.call("test --victim m1", exitHeld)
 	p.same("the RTO of data-lost", rtoOf(p.jobs[0]), "5m0s")
-	p.same("the RTO of quota-exceeded", rtoOf(p.jobs[len(p.jobs)-1]), "30s")
+	p.same("the RTO of prefix-deleted", rtoOf(p.jobs[len(p.jobs)-1]), "30s")
 	p.same("the runbook of data-lost", p.jobs[0].Options.RunbookName, "runbooks/restore.sh")
 
 	p.call("policy --dry-run", exitHeld, "targets.rto 5m targets.rpo 25h", "sizes 32", "repeat 4", "runbook.disaster data-lost", "16 s in the drills", "disk space about")
@@ -208,7 +208,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by the runbook replace-member.sh: held")
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
-	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "6")
+	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "7")
 	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2", "member list")
 	o := comparison.Options
 	p.same("the comparison", []any{o.Victims, o.Runbook.Args[0], o.Strict, o.Twice, o.Seed == team.Options.Seed}, "[[m2] m2 false false true]")
@@ -217,7 +217,7 @@ func TestGameDayUsesThePlan(t *testing.T) {
 
 	p.call("gameday", exitHeld)
 	p.same("the victims of a surprise's comparison", p.jobs[1].Options.Victims, fmt.Sprint(p.jobs[0].Options.Victims))
-	p.call("gameday prefix-deleted --plan firedrill.yaml", exitHeld)
+	p.call("gameday disk-full --plan firedrill.yaml", exitHeld)
 	p.same("the drills of a disaster without a runbook", len(p.jobs), "1")
 	p.call("gameday --dry-run", exitHeld, "drill 2 is recovered by the runbook")
 	p.same("the drills of a dry run", len(p.jobs), "0")

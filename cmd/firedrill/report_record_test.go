@@ -19,10 +19,10 @@ func TestRecordShowsChangesAndDrillsThatNeverRan(t *testing.T) {
 	s.call("test data-lost", exitHeld)
 	salt := s.nearbyPlan(planfile.Name).Salt()
 	checksum := "Runbook salted checksum " + salt.Apply(fmt.Sprintf("%x", sha256.Sum256([]byte(restoreScript))))
-	s.expectRecord(checksum, "data-lost passed", "quota-exceeded never run", "Open 12", "the backup interval that the plan states")
+	s.expectRecord(checksum, "data-lost passed", "quota-exceeded never run", "Open 13", "the backup interval that the plan states")
 
 	writeInput(t, "runbooks/restore.sh", "#!/bin/bash\n. ./lib.sh\n")
-	s.expectRecord(checksum, "data-lost changed since", "quota-exceeded never run", "Open 15")
+	s.expectRecord(checksum, "data-lost changed since", "quota-exceeded never run", "Open 16")
 
 	s.must(os.Remove(planfile.Name))
 	s.expectRecord("cannot judge completeness", "Open 0")
@@ -34,7 +34,7 @@ func TestRecordReportsADeletedRun(t *testing.T) {
 	s.call("test", exitHeld)
 	dir := s.failRestore()
 	s.must(os.RemoveAll(dir))
-	s.expectRecord("data-lost missing", "the failed run was deleted "+filepath.Base(dir), "1 missing", "Open 2")
+	s.expectRecord("data-lost missing", "the failed run was deleted "+filepath.Base(dir), "1 missing", "Open 3")
 	s.call("status", exitInconclusive, "data-lost: the failed run was deleted")
 
 	s.must(os.Rename(planfile.Name, "other.yaml"))

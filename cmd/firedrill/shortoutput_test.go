@@ -8,7 +8,7 @@ import (
 func TestThePlansDryRunFitsAScreen(t *testing.T) {
 	const screenRows = 24
 	p := newPlanApp(t)
-	p.call("test --dry-run", exitHeld, "15 drills: dry run", "member-lost 6 runbooks/replace-member.sh", "reduces etcd's quota", "0 warnings", "disk-full")
+	p.call("test --dry-run", exitHeld, "16 drills: dry run", "member-lost 6 runbooks/replace-member.sh", "reduces etcd's quota", "0 warnings", "disk-full")
 	if got := p.stdout.String() + p.stderr.String(); strings.Count(got, "\n") > screenRows {
 		t.Errorf("want at most %d lines, got:\n%s", screenRows, got)
 	}

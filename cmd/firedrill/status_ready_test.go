@@ -77,11 +77,11 @@ func TestReadyByTypingWhatNextSays(t *testing.T) {
 		typed = append(typed, s.typeLine("next:"))
 	}
 	s.same("commands", typed, "[firedrill test firedrill rehearse firedrill policy]")
-	s.call("status", exitHeld, "READY: 15 of 15 drills passed and current, for the example", "this is not your cluster",
+	s.call("status", exitHeld, "READY: 16 of 16 drills passed and current, for the example", "this is not your cluster",
 		"Do the runbooks work? passed", "Is there a backup? passed", "Is the restore fast enough? passed", "Is the copy current?")
 
 	writeInput(t, "runbooks/free-quota.sh", "#!/bin/bash\ntrue\n")
-	s.call("status", exitInconclusive, "14 of 15", "quota-exceeded: runbooks/free-quota.sh")
+	s.call("status", exitInconclusive, "15 of 16", "quota-exceeded: runbooks/free-quota.sh")
 	before := s.now
 	s.same("command", s.typeLine("next:"), "firedrill test --pending")
 	s.call("test --pending", exitHeld, "no drill is pending")

@@ -24,7 +24,7 @@ import (
 
 func TestStatusOfTheGeneratedPlan(t *testing.T) {
 	s := newStatusApp(t)
-	s.call("status", exitInconclusive, "NOT PROVEN: 0 of 15", "never run data-lost, second time", "no runbook: certificates-expired", "next: firedrill test")
+	s.call("status", exitInconclusive, "NOT PROVEN: 0 of 16", "never run data-lost, second time", "no runbook: certificates-expired", "next: firedrill test")
 	s.same("status has created a directory", exists(defaultRunsDir), "false")
 	s.proveBackup()
 	s.call("test", exitHeld)
@@ -39,11 +39,11 @@ func TestStatusOfTheGeneratedPlan(t *testing.T) {
 	s.runtime = nil // status must not call these
 	s.validate = nil
 	s.console.Style.Width = 80
-	s.call("status", exitHeld, "READY: 15 of 15", "passed 2d ago data-lost: 12.34 s", "restore time: 12.34 s in a drill with synthetic data", "next: firedrill policy")
-	s.same("evaluated drills", evaluated.Load(), "15")
+	s.call("status", exitHeld, "READY: 16 of 16", "passed 2d ago data-lost: 12.34 s", "restore time: 12.34 s in a drill with synthetic data", "next: firedrill policy")
+	s.same("evaluated drills", evaluated.Load(), "16")
 	lines := strings.Split(s.stdout.String(), "\n")
-	if len(lines) > 30 || slices.ContainsFunc(lines, func(line string) bool { return len([]rune(line)) > 80 }) {
-		t.Errorf("want at most 30 lines of 80 columns, with the prompt:\n%s", &s.stdout)
+	if len(lines) > 31 || slices.ContainsFunc(lines, func(line string) bool { return len([]rune(line)) > 80 }) {
+		t.Errorf("want at most 31 lines of 80 columns, with the prompt:\n%s", &s.stdout)
 	}
 
 	s.call("status --json --prometheus s.prom", exitHeld, `"verdict":"held"`, `"name":"data-lost","state":"passed"`, `"recovery_time_ms":12340`)
@@ -62,12 +62,12 @@ func TestStatusNoticesChanges(t *testing.T) {
 	s.proveBackup()
 	s.call("test", exitHeld)
 	for _, c := range []struct{ file, old, text, current, want string }{
-		{"runbooks/restore.sh", "chown", "true", "12 of 15", "data-lost: runbooks/restore.sh"},
-		{"runbooks/lib.sh", "true", "false", "0 of 15", "data-lost: runbooks/lib.sh"},
-		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 15", "data-lost: cluster/m2/etc/default/etcd"},
+		{"runbooks/restore.sh", "chown", "true", "12 of 16", "data-lost: runbooks/restore.sh"},
+		{"runbooks/lib.sh", "true", "false", "0 of 16", "data-lost: runbooks/lib.sh"},
+		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 16", "data-lost: cluster/m2/etc/default/etcd"},
 		{planfile.Name, "victim: each", "", "", "placeholders"},
-		{planfile.Name, "twice: true", "env: [UNSET_TOKEN]\n    twice: true", "12 of 15", "data-lost: arguments"},
-		{planfile.Name, "[backup-damaged]", "all", "15 of 18", "never run data-lost with backup-missing"},
+		{planfile.Name, "twice: true", "env: [UNSET_TOKEN]\n    twice: true", "13 of 16", "data-lost: arguments"},
+		{planfile.Name, "[backup-damaged]", "all", "16 of 19", "never run data-lost with backup-missing"},
 	} {
 		before := fileText(t, c.file)
 		writeInput(t, c.file, strings.Replace(before, c.old, c.text, 1))
@@ -85,6 +85,7 @@ func TestStatusNoticesChanges(t *testing.T) {
 	s.call("test data-lost --rate 40", exitHeld)
 	s.call("status", exitInconclusive, "data-lost: rate", "next: firedrill test --pending")
 	s.call("test data-lost --rto 1h --env TOKEN=secret", exitHeld)
+	s.call("test prefix-deleted", exitHeld)
 	s.call("status", exitHeld)
 }
 
@@ -146,7 +147,7 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	testWithSchedule(48 * time.Hour)
 	s.call("status", exitViolated, "recovery point: up to 48 h between backups; the RPO is 25 h")
 	testWithSchedule(6 * time.Hour)
-	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "21 recovery drills and 1 restore test come from synthetic data")
+	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "22 recovery drills and 1 restore test come from synthetic data")
 
 	writeInput(t, "game.json", `{"schema":1,"drill":"g","scenario":"disk-full","cluster":"./cluster","verdict":"violated","game_day":{}}`)
 	s.call("status firedrill-runs game.json", exitHeld, "failed game day: disk-full")
@@ -175,7 +176,7 @@ func TestStatusReadsTheArtifactsOfShards(t *testing.T) {
 	s.zipOf("github", "downloads/evidence.zip")
 	s.zipOf(runner+"/gitlab", "downloads/artifacts.zip")
 
-	s.call(line+"downloads", exitHeld, "READY: 15 of 15")
+	s.call(line+"downloads", exitHeld, "READY: 16 of 16")
 	s.call(line+"--json github "+runner+"/gitlab downloads/evidence.zip", exitHeld, `"evidence":"github/evidence.tar.gz/evidence/`)
 	s.call(line+"github", exitInconclusive, "no result from shard 2 of 2", "--plan ops/firedrill.yaml")
 	s.call(line+"ops/1.json ops/2.json", exitHeld, "assumed: the reports that came without their evidence")
@@ -219,9 +220,9 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 	writeInput(t, planfile.Name, strings.ReplaceAll(fileText(t, planfile.Name), "runbooks/", ""))
 	s.call("test --junit firedrill.xml --report drills.json --html drills.html", exitHeld)
 	s.call("test data-lost --out elsewhere", exitHeld)
-	s.call("status --prometheus status.prom", exitInconclusive, "15 of 15")
+	s.call("status --prometheus status.prom", exitInconclusive, "16 of 16")
 	writeInput(t, "record.html", "")
-	s.expectRecord("15 of 15")
+	s.expectRecord("16 of 16")
 	writeInput(t, "record.html", s.stdout.String())
 
 	for _, name := range []string{"evidence.zip", "evidence/evidence.tar.gz"} {
@@ -231,7 +232,7 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 		writeInput(t, name, fileText(t, name)+"true\n")
 	}
 	s.call("status --json", exitInconclusive)
-	s.same("drills with only a changed runbook", strings.Count(s.stdout.String(), `"changes":["runbook"]`), "15")
+	s.same("drills with only a changed runbook", strings.Count(s.stdout.String(), `"changes":["runbook"]`), "16")
 	s.same("a starter is outdated", strings.Contains(s.stdout.String(), "outdated"), "false")
 }
 

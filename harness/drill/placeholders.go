@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -26,6 +27,11 @@ func (p *plan) checkPlaceholders(o runbook.Options) error {
 		reasons[runbook.BackupName] = reasons[runbook.Backup]
 		reasons[runbook.BackupDir] = reasons[runbook.Backup]
 	}
+	if !slices.ContainsFunc(s.Break, isDeletion) {
+		reasons[runbook.BackupBeforeDeletion] = "the scenario deletes no keys"
+	} else if p.layout != nil && p.layout.Job == nil && harness.InS3(p.layout.Backup) {
+		reasons[runbook.BackupBeforeDeletion] = "a bucket gets only the newest backup, unless cluster.yaml has your backup-job"
+	}
 	if s.Victims.Survivor == "" {
 		reasons[runbook.SurvivorAddress] = "the disaster affects all hosts equally"
 	}
@@ -42,6 +48,11 @@ func (p *plan) checkPlaceholders(o runbook.Options) error {
 		}
 	}
 	return nil
+}
+
+func isDeletion(f harness.Fault) bool {
+	_, is := f.(fault.DeletePrefix)
+	return is
 }
 
 // withAddressPlaceholders returns a copy of a cluster in which the placeholder of a host's address is an alias of that host.

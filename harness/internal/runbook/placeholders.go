@@ -23,12 +23,16 @@ const (
 	VictimID        = "{victim-id}"
 	SurvivorAddress = "{survivor-address}"
 
+	BackupBeforeDeletion = "{backup-before-deletion}"
+
 	Replacement        = "{replacement}"
 	ReplacementAddress = "{replacement-address}"
 )
 
 var (
-	placeholders = []string{Backup, BackupName, BackupDir, VictimAddress, VictimID, SurvivorAddress, Replacement, ReplacementAddress}
+	placeholders = []string{
+		Backup, BackupName, BackupDir, BackupBeforeDeletion, VictimAddress, VictimID, SurvivorAddress, Replacement, ReplacementAddress,
+	}
 	// placeholder matches placeholders, including misspelt ones. It also matches a shell's ${backup} and Ansible's {{backup}},
 	// so that they can be recognised and left alone.
 	placeholder = lazyregexp.New(`[${]?\{(?:backup|replacement|backup[_.](?:name|dir)|(?:backup-|(?:victim|survivor|replacement)[-_.])[\w-]+)\}`)

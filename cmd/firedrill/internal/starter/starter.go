@@ -9,7 +9,7 @@ import (
 )
 
 // Disasters are those that have a starter runbook.
-var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt", "member-unstartable", "quota-exceeded"}
+var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt", "member-unstartable", "quota-exceeded", "prefix-deleted"}
 
 // ErrNoFit matches the error for a disaster or a cluster that has no starter runbook.
 var ErrNoFit = errors.ErrUnsupported
@@ -33,7 +33,7 @@ func For(o drill.Options, disaster string) (Runbook, error) {
 		return Runbook{}, err
 	}
 	runbook, err := cluster.StarterRunbook(recovery.StarterTemplates(), disaster)
-	if o.Kubernetes && runbook.ExpectLoss == "snapshot" {
+	if o.Kubernetes && runbook.File == "restore.sh" {
 		// No restore can keep the Kubernetes objects that changed after its snapshot.
 		runbook.AcceptHazards = append(runbook.AcceptHazards, "objects-kept")
 	}

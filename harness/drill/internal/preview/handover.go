@@ -12,7 +12,11 @@ import (
 // checkBackupHandover warns of a runbook that expects the backup job's file on several hosts, and cannot copy it there.
 func (r *review) checkBackupHandover() {
 	rb := r.runbook
-	option := rb.Options.OptionWith(runbook.Backup)
+	placeholder := runbook.Backup
+	if rb.Options.OptionWith(runbook.BackupBeforeDeletion) != "" {
+		placeholder = runbook.BackupBeforeDeletion
+	}
+	option := rb.Options.OptionWith(placeholder)
 	savesOnHosts := r.cluster.Job != nil && !harness.InS3(r.cluster.BackupLocations()[0])
 	if option == "" && savesOnHosts {
 		r.checkBackupDir()
@@ -24,7 +28,7 @@ func (r *review) checkBackupHandover() {
 		Kind: "backup", Problem: "all members must restore the same file, but only one of the hosts in --on has",
 		Hint: "unless your backup job copies the file to every host, add that step: " +
 			"for example, a script on the workstation that runs scp, and then your runbook over ssh",
-	}, runbook.Backup, "--"+option)
+	}, placeholder, "--"+option)
 }
 
 // checkBackupDir warns of a runbook that expects the backup job's directory on a machine that does not run the job.

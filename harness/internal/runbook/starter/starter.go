@@ -70,7 +70,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		return Runbook{}, unfit(unsupported(r.File, c, err))
 	}
 
-	r.Input = []string{"yes"}
+	r.Input = append(r.Input, "yes")
 	if s.Rebuilds {
 		r.Input = append(r.Input, "fenced") // asked only if a host stays away
 	}
@@ -102,6 +102,8 @@ func choose(disaster string, members int) (Runbook, bool) {
 		return Runbook{File: rebuildFile, Args: []string{"{survivor}"}, ExpectLoss: "survivor={survivor}"}, true
 	case disaster == "quorum-lost", disaster == "data-lost":
 		return Runbook{File: restoreFile, Args: []string{"{backup}"}, ExpectLoss: "snapshot"}, true
+	case disaster == "prefix-deleted": // its own check says which writes may be lost
+		return Runbook{File: restoreFile, Args: []string{"--roll-back", "{backup-before-deletion}"}, Input: []string{"discard"}}, true
 	case disaster == "quota-exceeded":
 		return Runbook{File: quotaFile, ExpectLoss: "none"}, true
 	case disaster == "member-lost":

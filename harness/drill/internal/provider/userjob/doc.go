@@ -174,5 +174,6 @@
 // `files`, and then the runbook's own host or the survivor. If no machine that starts the runbook has that file, the drill copies
 // it to one: the workstation, or the host of --on that comes first in the cluster's order. `{backup-name}` and `{backup-dir}`
 // copy nothing. A failed copy is a failure of the drill and not of the runbook, unless a complication removed the backup or made
-// the receiving host unreachable.
+// the receiving host unreachable. `{backup-before-deletion}` is chosen and copied in the same way, from the files that have the
+// deleted keys.
 package userjob

@@ -23,6 +23,7 @@ import (
 // placeholderValues returns the values of a runbook's placeholders, once the hosts are ready for the recovery.
 func placeholderValues(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) runbook.Values {
 	values := runbook.ValuesOfBackup(backupFor(s, cluster, rb).Path)
+	values[runbook.BackupBeforeDeletion] = backupBeforeDeletion(s, cluster, rb).Path
 	ev := s.Recorder.Evidence()
 	if ev.Victims == nil {
 		return values
@@ -61,11 +62,47 @@ func backupFor(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) harne
 	if ev.BackupJob == nil || len(ev.BackupJob.Files) == 0 {
 		return harness.BackupFile{Path: cluster.Backup}
 	}
+	return newestFile(*ev.BackupJob, s.Backups.List(), preferredHosts(s, rb))
+}
+
+// preferredHosts orders the hosts by how easily a runbook gets their backups.
+func preferredHosts(s *site.Site, rb *runbook.Runbook) []string {
 	hosts := slices.Clone(rb.Hosts)
-	if ev.Victims != nil {
-		hosts = append(hosts, ev.Victims.Survivor)
+	if victims := s.Recorder.Evidence().Victims; victims != nil {
+		hosts = append(hosts, victims.Survivor)
 	}
-	return newestFile(*ev.BackupJob, s.Backups.List(), slices.Concat(hosts, s.Hosts.EverKnown(), s.Cluster.Others))
+	return slices.Concat(hosts, s.Hosts.EverKnown(), s.Cluster.Others)
+}
+
+// backupBeforeDeletion returns the newest backup that has the deleted keys. If there is none, its path is "".
+func backupBeforeDeletion(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) harness.BackupFile {
+	switch ev := s.Recorder.Evidence(); {
+	case ev.Deletion == nil:
+		return harness.BackupFile{}
+	case ev.BackupJob != nil && len(ev.BackupJob.Files) > 0:
+		return newestFileBefore(ev.Deletion.Revision, *ev.BackupJob, s.Backups.List(), preferredHosts(s, rb))
+	default:
+		return newestCopyBefore(ev.Deletion.Revision, s.Backups.List(), cluster.BackupLocations()[0])
+	}
+}
+
+// newestFileBefore is like newestFile for the files with a lower revision. If there is none, its path is "".
+func newestFileBefore(revision int64, job harness.BackupJobRecord, taken []harness.Backup, hosts []string) harness.BackupFile {
+	earlier := slices.DeleteFunc(slices.Clone(job.Remaining()), func(f harness.BackupFile) bool { return f.Revision >= revision })
+	if len(earlier) == 0 {
+		return harness.BackupFile{}
+	}
+	return newestFile(harness.BackupJobRecord{Locations: job.Locations, Files: earlier}, taken, hosts)
+}
+
+// newestCopyBefore returns the copy in dir of the drill's last backup with a lower revision. If there is none, its path is "".
+func newestCopyBefore(revision int64, taken []harness.Backup, dir string) harness.BackupFile {
+	for _, one := range slices.Backward(taken) {
+		if one.File != "" && one.Revision < revision {
+			return harness.BackupFile{Path: dir + one.File}
+		}
+	}
+	return harness.BackupFile{}
 }
 
 // newestFile returns a file of the job's last run that the disaster has left. It prefers the job's first location, and then
@@ -105,8 +142,12 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 			r.procedure.Recorder.Say(harness.DrillEvent, "", "%s is %s", name, values[name])
 		}
 	}
+	if r.runbook.Options.OptionWith(runbook.BackupBeforeDeletion) != "" {
+		r.handovers = append(r.handovers, handover{runbook.BackupBeforeDeletion, backupBeforeDeletion(w.site, w.layout, r.runbook)})
+		r.procedure.Recorder.AddAssumption("someone finds the last backup from before the deletion")
+	}
 	if r.runbook.Options.OptionWith(runbook.Backup) != "" {
-		r.backup = backupFor(w.site, w.layout, r.runbook)
+		r.handovers = append(r.handovers, handover{runbook.Backup, backupFor(w.site, w.layout, r.runbook)})
 	} else if r.runbook.Options.OptionWith(runbook.BackupDir) != "" {
 		r.noteMissingBackupDir(ctx, backupFor(w.site, w.layout, r.runbook))
 	}
@@ -130,12 +171,24 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 	return nil
 }
 
-// handOverBackup copies the {backup} file to one machine on which the runbook starts, as an operator would. Copying it to other
+// handover is a backup that a runbook gets by a placeholder.
+type handover struct {
+	placeholder string
+	file        harness.BackupFile
+}
+
+// handOverBackups copies each of the runbook's backups once.
+func (r *runner) handOverBackups(ctx context.Context) {
+	for _, h := range r.handovers {
+		r.handOverBackup(ctx, h.placeholder, h.file)
+	}
+	r.handovers = nil
+}
+
+// handOverBackup copies a backup to one machine on which the runbook starts, as an operator would. Copying it to other
 // machines is the runbook's job. This happens after any complication, so a damaged backup stays damaged, and a missing backup
 // stays missing. Any other failure to copy is an internal error.
-func (r *runner) handOverBackup(ctx context.Context) {
-	file := r.backup
-	r.backup = harness.BackupFile{}
+func (r *runner) handOverBackup(ctx context.Context, placeholder string, file harness.BackupFile) {
 	if file.Host == "" || file.Lost {
 		return
 	}
@@ -148,7 +201,7 @@ func (r *runner) handOverBackup(ctx context.Context) {
 	machine := cmp.Or(host, "the workstation")
 	switch copied, err := r.copyBackup(ctx, file, host); {
 	case err != nil && !withholdsBackup(recorder.Evidence().Complication, host):
-		recorder.Broke(host, fmt.Errorf("copy %s from %s to %s for %s: %w", file.Path, file.Host, machine, runbook.Backup, err))
+		recorder.Broke(host, fmt.Errorf("copy %s from %s to %s for %s: %w", file.Path, file.Host, machine, placeholder, err))
 	case err != nil:
 		recorder.Say(harness.WarningEvent, "", "%s was not copied to %s: %v", file.Path, machine, err)
 	case copied:
@@ -159,7 +212,7 @@ func (r *runner) handOverBackup(ctx context.Context) {
 		return other == host || r.mayHaveFile(ctx, other, file.Path)
 	})
 	if len(lacking) > 0 && r.runbook.IsLocal() {
-		recorder.AddNote("", "", fmt.Sprintf("The drill did not copy %s to %s, because that is a step of the recovery.", runbook.Backup, words.And(lacking)))
+		recorder.AddNote("", "", fmt.Sprintf("The drill did not copy %s to %s, because that is a step of the recovery.", placeholder, words.And(lacking)))
 	}
 }
 

@@ -115,3 +115,21 @@ func TestBackupIsTheNewestFileOfAnEarlierDrillIfNoOtherIsLeft(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
+
+func TestBackupBeforeDeletionIsTheLastWithALowerRevision(t *testing.T) {
+	taken := []harness.Backup{
+		{Run: 1, Revision: 10, File: "first"}, {Run: 2, Revision: 20, File: "second"}, {Run: 2, Revision: 21}, {Run: 3, Revision: 30, File: "third"},
+	}
+	job := harness.BackupJobRecord{Locations: []string{"/b"}, Files: []harness.BackupFile{
+		{Host: "m1", Path: "/b/third", Revision: 30}, {Host: "m2", Path: "/b/other", Revision: 21},
+		{Host: "m1", Path: "/b/second", Revision: 20}, {Host: "m1", Path: "/b/first", Revision: 10},
+	}}
+	for deletion, want := range map[int64]string{30: "/b/second", 20: "/b/first", 10: ""} {
+		if got := newestFileBefore(deletion, job, taken, []string{"m1", "m2"}).Path; got != want {
+			t.Errorf("with a backup job and a deletion at revision %d: got %q, want %q", deletion, got, want)
+		}
+		if got := newestCopyBefore(deletion, taken, "/b/").Path; got != want {
+			t.Errorf("without a backup job, with a deletion at revision %d: got %q, want %q", deletion, got, want)
+		}
+	}
+}

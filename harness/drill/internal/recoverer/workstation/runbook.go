@@ -34,11 +34,11 @@ type runner struct {
 	branches    debianBranches
 	remote      remoteScripts
 	network     networkMeter
-	backup      harness.BackupFile // the file for {backup}, until handOverBackup copies it
-	programs    sync.Map           // caches the results of hasProgram
-	sourced     sync.Map           // has the names of the sourced files as keys
-	standIns    []layout.File      // replacements for the project's TLS files
-	listening   []string           // the machines' TCP ports before the fault
+	handovers   []handover    // the backups that handOverBackups has yet to copy
+	programs    sync.Map      // caches the results of hasProgram
+	sourced     sync.Map      // has the names of the sourced files as keys
+	standIns    []layout.File // replacements for the project's TLS files
+	listening   []string      // the machines' TCP ports before the fault
 
 	lineProfile, stepProfile *profile
 	failedLines              *failedLines // of this run
@@ -187,7 +187,7 @@ func (r *runner) user(host string) string {
 
 // run runs the runbook once. The output is that of the shell that failed first, if one did.
 func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Output, error) {
-	r.handOverBackup(ctx)
+	r.handOverBackups(ctx)
 	r.procedure.Failure = recoverer.Failure{}
 	r.failedLines = &failedLines{now: r.procedure.Recorder.Now}
 	r.sightings.reset()
