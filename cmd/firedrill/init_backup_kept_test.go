@@ -11,8 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
-// totalLossDrill writes a plan for a copy of a cluster, enters its directory, and returns the drill that destroys every host.
-func totalLossDrill(t *testing.T, cluster string, flags ...string) []string {
+// enterNewPlan writes a plan with the starter backup job for a copy of a cluster, and enters its directory.
+func enterNewPlan(t *testing.T, cluster string) {
 	t.Helper()
 	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
 	dir := t.TempDir()
@@ -22,8 +22,16 @@ func totalLossDrill(t *testing.T, cluster string, flags ...string) []string {
 		}
 	}
 	t.Chdir(dir)
-	writeInput(t, "cluster/cluster.yaml", "")
+	if !exists("cluster/cluster.yaml") {
+		writeInput(t, "cluster/cluster.yaml", "")
+	}
 	wantOutput(t, "Your nodes do NOT have it yet", []string{"init", "--cluster", "./cluster"})
+}
+
+// totalLossDrill enters a new plan, and returns the drill that destroys every host.
+func totalLossDrill(t *testing.T, cluster string, flags ...string) []string {
+	t.Helper()
+	enterNewPlan(t, cluster)
 	return append([]string{
 		"run", "quorum-lost", "--victim", "all", "--cluster", "./cluster", "--runbook", "runbooks/restore.sh", "--arg", "{backup}",
 		"--input", "yes", "--input", "yes", "--strict", "--accept-hazard", "lease-terms-kept", "--rate", "40",

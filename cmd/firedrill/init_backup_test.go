@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -31,6 +33,23 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	last := p.jobs[len(p.jobs)-1].Options
 	p.same("the runbook of the last drill", filepath.Base(last.RunbookName), "restore.sh")
 	p.same("its victims", last.Victims, "[all]")
+}
+
+func TestOnlyAPlanWithTheStarterJobDrillsAnEmptyReplacement(t *testing.T) {
+	for cluster, want := range map[string]string{"./nodes": "[booted new empty] [yes yes]", "systemd": "[booted new] [yes]"} {
+		t.Run(cluster, func(t *testing.T) {
+			p := newPlanApp(t)
+			p.call("cluster new ours/nodes", exitHeld)
+			t.Chdir("ours")
+			p.call("init --cluster "+cluster, exitHeld)
+			p.call("test member-lost --victim m2", exitHeld)
+			var kinds []harness.Replacement
+			for _, j := range p.jobs {
+				kinds = append(kinds, j.Options.Replacement)
+			}
+			p.same("the replacements and the answers", fmt.Sprint(kinds, p.jobs[0].Options.Runbook.Input), want)
+		})
+	}
 }
 
 func TestInitSaysThatTheKeysOfOtherHostsAreNotSaved(t *testing.T) {

@@ -20,6 +20,10 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 		return draft, nil, err
 	}
 
+	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft).WithCache(a.cache))
+	if err != nil {
+		return draft, nil, err
+	}
 	for _, disaster := range starter.Disasters {
 		runbook, err := a.starterFor(draft, disaster)
 		if errors.Is(err, starter.ErrNoFit) {
@@ -38,8 +42,7 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 		draft.Runbooks = append(draft.Runbooks, runbook)
 		warnings = append(warnings, runbook.Warnings...)
 	}
-	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft).WithCache(a.cache))
-	return draft, warnings, err
+	return draft, warnings, nil
 }
 
 // checkRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.

@@ -37,6 +37,13 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 		}
 	}
 
+	if runbook.Disaster == "member-lost" && draft.StarterFiles[planfile.Installer] != "" {
+		if draft.Replacement == "" {
+			runbook.Replacements = append(runbook.Replacements, harness.ReplacementEmpty)
+		}
+		runbook.Input = append(runbook.Input, "yes") // asked only before an empty machine gets the files of its archive
+	}
+
 	victim, hasOneVictim := plannedVictims[runbook.Disaster]
 	if !hasOneVictim {
 		return nil

@@ -5,7 +5,11 @@
 # old data is moved aside. Unlike --force-new-cluster, it bumps the revision and changes the cluster ID, which locks old members out.
 # The database, with any secrets in it, passes through a private directory in this machine's $TMPDIR.
 # If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the verification can try a write.
+# An empty machine gets its settings and certificates from its newest archive of backup.sh.
 #
+#   --archive FILE      an archive for empty machines, instead of their newest. It has the forms of restore.sh's SNAPSHOT.
+#   --age-identity FILE the private key for the archives, instead of ~/etcd-backup.key
+#   --no-backup-job     do not install the backup job on empty machines
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z
@@ -13,7 +17,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib/load.bash
 source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
 
-options=(--without --staging-dir --undo)
+options=(--without --staging-dir --undo --archive --age-identity --no-backup-job)
 restarts_etcd=yes
 restores_data=yes
 
@@ -21,6 +25,7 @@ main() {
     (($# == 1)) || usage_error "name one survivor"
     choose_survivor "$1"
     choose_hosts
+    set_up_empty_hosts
     finish_earlier_run "Finish the interrupted rebuild from $1?"
 
     review_survivor

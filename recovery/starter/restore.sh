@@ -12,6 +12,7 @@
 #   --list              change nothing: show how many keys each backup has, and how many were added, changed and deleted.
 #                       DIRECTORY has the forms of SNAPSHOT. The default is the destination in backup.conf.
 #   --prefix PREFIX     with --list, count only the keys that begin with PREFIX
+#   --archive FILE      an archive for empty machines, instead of those next to SNAPSHOT. It has the forms of SNAPSHOT.
 #   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key
 #   --no-backup-job     do not install the backup job on empty machines. Use it when you practice on spare machines.
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
@@ -21,7 +22,7 @@ set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib/load.bash
 source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
 
-options=(--roll-back --list --prefix --without --staging-dir --undo --age-identity --no-backup-job)
+options=(--roll-back --list --prefix --without --staging-dir --undo --archive --age-identity --no-backup-job)
 restarts_etcd=yes
 restores_data=yes
 

@@ -27,6 +27,7 @@ read_job_settings() {
     [[ $file == /etc/* ]] || file=backup.conf # in a test, the user must correct the original
     export_variables_of /etc/etcd-backup.env
     destination=${destination%/} db=$data_dir/member/snap/db etcd_user=$ETCDCTL_USER
+    forget_etcdctl_variables
 
     [[ $destination == /?* || $destination == s3://?* ]] || die "set destination in $file to a mounted directory, or to s3://BUCKET/PREFIX"
     [[ $keep =~ ^([1-9][0-9]{0,5}|all)$ ]] || die "keep in $file must be a number from 1 to 999999, or all, but is '$keep'"

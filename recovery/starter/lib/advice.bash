@@ -49,6 +49,8 @@ advise_with_quorum() {
     elif ! lists_members "$first" "${down[@]}"; then
         echo "Not all of ${down[*]} are members, so their data may have writes that the cluster lacks." \
             "To give that data up, run: replace-member.sh $(with_commas "${down[@]}")"
+    elif ((${#down[@]})) && [[ ${seen[${down[0]},lacks]:-} ]]; then
+        echo "etcd has quorum without ${down[*]}. To install the missing files and add the member again, run: replace-member.sh $(with_commas "${down[@]}")"
     elif ((${#down[@]})); then
         echo "etcd has quorum without ${down[*]}. If it cannot be started there, run: replace-member.sh $(with_commas "${down[@]}")"
     elif ((${#unseen[@]})); then
@@ -59,7 +61,7 @@ advise_with_quorum() {
 }
 
 advise_without_quorum() {
-    local host observed=() with_data=() unread=()
+    local host observed=() with_data=() unread=() startable
     for host in "${hosts[@]}"; do
         [[ ${seen[$host,state]} == un* ]] && continue
         observed+=("$host")
@@ -74,13 +76,52 @@ advise_without_quorum() {
     printf 'etcd has no quorum on %s. ' "${observed[*]}"
     ((${#observed[@]} == ${#hosts[@]})) || printf 'The other hosts may still serve, or have newer data. '
     ((${#unread[@]} == 0)) || printf 'The database is damaged on %s. ' "${unread[*]}"
-    ((${#with_data[@]} * 2 <= ${#hosts[@]})) || printf 'Enough hosts have data, so first try to start etcd, and check the network. '
+    if find_startable; then
+        echo "Enough hosts have data, so no recovery is needed if etcd starts on ${startable[*]}. Correct what the log shows there," \
+            "and start it. Only if it shows that the data is damaged, $(describe_last_resort)."
+        return
+    fi
+    ((${#with_data[@]} * 2 <= ${#hosts[@]})) || printf 'Enough hosts have data, so first check the network, and the logs of etcd. '
     if ((${#with_data[@]} && ${#peer_url[@]} > 1)); then
         echo "If quorum is lost for good, run: rebuild.sh $newest"
     else
         mention_kept_data
         echo "If the data is lost, run: restore.sh SNAPSHOT"
     fi
+}
+
+# find_startable sets startable to the stopped hosts with data. It fails if starting them could not bring quorum back.
+find_startable() {
+    local host count=0
+    startable=()
+    for host in "${hosts[@]}"; do
+        has_data "$host" || continue
+        count=$((count + 1))
+        [[ ${seen[$host,state]} != stopped ]] || startable+=("$host")
+    done
+    ((${#startable[@]} && count * 2 > ${#hosts[@]}))
+}
+
+describe_last_resort() { if ((${#peer_url[@]} > 1)); then echo "rebuild the cluster from $newest"; else echo "restore a backup"; fi; }
+
+# show_evidence prints the log of each member that has its files, and does not answer.
+show_evidence() {
+    local host silent=()
+    for host in "${usable[@]}"; do
+        [[ ${seen[$host,lacks]:-} ]] || ! is_among "${seen[$host,state]}" stopped no-answer || silent+=("$host")
+    done
+    ((${#silent[@]} == 0)) || show_logs "${silent[@]}"
+}
+
+has_shown_evidence=''
+
+# A rebuild does not correct a setting, and it can lose writes that a start would keep.
+warn_of_needless_rebuild() {
+    local startable
+    [[ -z $has_shown_evidence ]] && find_startable && ! list_unfinished "${hosts[@]}" || return 0
+    has_shown_evidence=yes
+    show_evidence
+    warn "Enough hosts have data, so no rebuild is needed if etcd starts on ${startable[*]}. Continue only if the logs above show that it cannot."
 }
 
 mention_kept_data() {

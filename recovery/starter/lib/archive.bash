@@ -1,47 +1,88 @@
 # Puts settings and certificates from the archives of backup.sh onto empty machines. Each host has its own archives.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-# set_up_empty_hosts ARCHIVE reads the files of all such hosts before it changes one.
+chosen_archive=''        # the value of --archive
+declare -A archive_of=() # the archive whose files were fetched, by host
+
+# set_up_empty_hosts [SNAPSHOT] reads and checks the files of all such hosts before it changes one.
 set_up_empty_hosts() {
-    local named_archive=$1 host empty scheduled
-    [[ $has_host_files ]] || return 0
+    local named_archive=$chosen_archive host empty scheduled pairs=()
+    [[ $named_archive || -z $has_host_files ]] || named_archive=${1:-}
     review_empty_hosts
     ((${#empty[@]})) || return 0
     review_again review_empty_hosts
+    ((${#empty[@]})) || return 0
 
-    unfinished="The recovery is unfinished, and etcd cannot start on ${empty[*]}."
-    step "${empty[*]}" block_start installing
     start_jobs "${empty[*]}" upload_host_files
     await_jobs "$timeout" "the copy"
     ((${#failed_hosts[@]} == 0)) || fail_step "copying the settings"
-    run_on_hosts "${empty[*]}" install_host_files "$(host_files_path)" "${scheduled[*]}"
+    require_fitting_files
+
+    unfinished="The recovery is unfinished, and etcd cannot start on ${empty[*]}."
+    step "${empty[*]}" block_start installing
+    for host in "${empty[@]}"; do pairs+=("$host" "${archive_of[$host]##*/}"); done
+    run_on_hosts "${empty[*]}" install_host_files "${scheduled[*]}" "${pairs[@]}"
     for host in "${empty[@]}"; do sed "s/^/$host: /" "$scratch/$host.out"; done
     ((${#failed_hosts[@]} == 0)) || fail_step "installing the settings"
+    unfinished+=" If the files are wrong, name a different archive: its files will replace them."
     inspect
     show_data
 }
 
 # review_empty_hosts sets empty, and asks whether to set those hosts up.
 review_empty_hosts() {
-    local host others=()
-    empty=()
-    step "${usable[*]}" report_if_empty
-    for host in "${hosts[@]}"; do
-        if [[ ${seen[$host,is_empty]:-} ]]; then empty+=("$host"); else others+=("$host"); fi
-    done
+    local host involved
+    find_empty_hosts
     ((${#empty[@]})) || return 0
 
-    check_fencing
-    require_no_problems "${others[@]}"
-    refuse_working_cluster "${hosts[@]}"
-    confirm_foreign_source
+    if [[ $restores_data ]]; then
+        [[ -z $survivor ]] || use_survivor
+        require_usable_source "${hosts[@]}"
+        involved=("${hosts[@]}")
+    else
+        require_cluster_to_join
+        involved=("${others[@]}" "${joining[@]}")
+    fi
     for host in "${empty[@]}"; do
-        [[ -e $scratch/$host.files.tar.gz ]] || fetch_host_files "$host" "$named_archive"
+        [[ ${archive_of[$host]:-} ]] || fetch_host_files "$host"
+        [[ -z ${seen[$host,address_doubt]:-} ]] || warn "$host: ${seen[$host,address_doubt]}"
     done
-    claim "${hosts[@]}"
+    claim "${involved[@]}"
     choose_scheduled_hosts
     say "These files include private keys, and commands that run as root. Check that the machines are yours, and that you trust the storage."
+    say "Files that differ on the machines are moved aside, and an etcd that runs there is stopped."
     confirm "Put the missing settings and certificates onto ${empty[*]}?"
+}
+
+# find_empty_hosts sets empty. It includes a host to which an unfinished run has given the files of a different archive.
+find_empty_hosts() {
+    local host archive candidates=("${hosts[@]}")
+    [[ $restores_data ]] || candidates=("${targets[@]}")
+    empty=()
+    for host in "${candidates[@]}"; do
+        [[ -z ${predecessor[$host]:-} ]] || continue # an archive has the name and the address of the old machine
+        if [[ ${seen[$host,lacks]:-} ]]; then
+            seen["$host,lacks"]=''
+        elif [[ ${seen[$host,record_archive]:-} && ${seen[$host,state]} != serving ]] && find_archive_of "$host" &&
+            [[ ${archive##*/} != "${seen[$host,record_archive]}" ]]; then
+            seen["$host,problems"]='' seen["$host,defects"]='' # the new files are checked instead
+        else
+            continue
+        fi
+        empty+=("$host")
+    done
+}
+
+# find_archive_of HOST sets archive, or fails.
+find_archive_of() { if [[ $named_archive ]]; then choose_archive "$1" "$named_archive"; else choose_newest_archive "$1"; fi; }
+
+# describe_lack HOST
+describe_lack() {
+    if [[ ${predecessor[$1]:-} ]]; then
+        echo "lacks ${seen[$1,lacks]}: a machine with a new name has no archive, so give it its own settings and certificates"
+    else
+        echo "lacks ${seen[$1,lacks]}. restore.sh, rebuild.sh and 'replace-member.sh $1' install its files from its archive etcd-*-$1.tar.age."
+    fi
 }
 
 # choose_scheduled_hosts sets scheduled to the empty hosts whose backup job will run. That of version 3 cannot tell its own
@@ -65,43 +106,55 @@ choose_scheduled_hosts() {
         say "The backup job will be scheduled on ${scheduled[*]}, with the destination and the credentials in the archives. To prevent that, pass --no-backup-job."
 }
 
-# fetch_host_files HOST ARCHIVE reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
+# fetch_host_files HOST reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
 # so the errors about the missing rest do not matter if the files are complete.
 fetch_host_files() {
     local archive files=$scratch/$1.files.tar.gz
-    choose_archive "$1" "$2"
-    echo "$1 lacks settings or certificates, and gets them from $archive."
+    find_archive_of "$1" || refuse_without_archive "$1"
+    echo "$1 gets its settings and certificates from $archive."
+    command -v age >/dev/null || die "$archive is encrypted with age, which this machine lacks"
+    find_key || die "$archive is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
     fetch_beginning "$archive" $((16 << 20))
     run_age "$scratch/beginning" "$scratch/beginning.tar" 2>"$scratch/age.errors" || true
     tar -xOf - files.tar.gz <"$scratch/beginning.tar" >"$files" 2>/dev/null || true
     if [[ ! -s $files ]] || ! gzip -t "$files" 2>/dev/null; then
         head -n 1 "$scratch/age.errors" >&2
-        die "$archive is damaged or unreadable, or needs another key. Move it away to use an earlier one. Nothing was changed."
+        die "$archive is damaged or unreadable, or needs a different key. Move it away, or name an earlier one. Nothing was changed."
     fi
+    archive_of[$1]=$archive
 }
 
-# choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first.
-# Later files may not fit the snapshot, as after a change of Kubernetes' encryption key. It prefers those of the same cluster ID.
-choose_archive() {
-    local named=${2##*/} candidate candidates='' chosen='' hour=etcd-YYYYMMDDTHH
-    local directory=${2%"$named"}
-    archive=$2
-    [[ -z $(archives_of "$1" <<<"$named") ]] || return 0
+refuse_without_archive() {
+    local reason="backup.conf and the hosts name no destination of backups" remedy="Name its archive with --archive FILE"
+    if [[ $named_archive ]]; then
+        reason="$(directory_of "$named_archive") has no etcd-*-$1.tar.age, or cannot be listed" remedy="Put one there"
+    elif ((${#destinations[@]})); then
+        reason="${destinations[0]} has no etcd-*-$1.tar.age, or cannot be listed"
+    fi
+    die "$1 lacks settings or certificates, and $reason. $remedy, install its files yourself, or pass --without $1. Nothing was changed."
+}
 
-    directory=${directory:-./}
-    [[ -e $scratch/listing ]] || fetch_listing "${directory%/}"
-    ! parse_archive_name "$named" || candidates=$(archives_of "$1" "$archive_cluster" <"$scratch/listing")
-    for candidate in ${candidates:-$(archives_of "$1" <"$scratch/listing")}; do
-        [[ $chosen && ${candidate:0:${#hour}} > ${named:0:${#hour}} ]] || chosen=$candidate
+# require_fitting_files checks the files on their machines. Then each host verifies the peer certificates of the others.
+require_fitting_files() {
+    local host text members=() certificates=() doubts=''
+    step "${empty[*]}" check_host_files
+    for host in "${usable[@]}"; do is_among "$host" "${empty[@]}" || members+=("$host"); done
+    try_step "${members[*]}" report_peer_certificate || true
+    for host in "${usable[@]}"; do
+        [[ -z ${seen[$host,peer_certificate]:-} ]] || certificates+=("$host" "${seen[$host,peer_certificate]}")
     done
-    [[ $chosen ]] ||
-        die "$1 lacks settings or certificates, and $directory has no etcd-*-$1.tar.age: put one there, or pass --without $1. Nothing was changed."
-    archive=$directory$chosen
-    [[ $candidates ]] || warn "$chosen may be from another cluster than the snapshot: its name has another cluster ID."
-    [[ ${chosen%%T*} == "${named%%T*}" ]] || warn "$chosen is from another day than the snapshot, so its certificates and keys may not fit."
-}
+    ((${#certificates[@]} <= 2)) || try_step "${usable[*]}" verify_peer_certificates "${empty[*]}" "${certificates[@]}" || true
 
-host_files_path() { echo "/run/etcd-recovery-$run_id"; }
+    if list_problems "${empty[@]}"; then
+        die "the archives do not fit the machines, so nothing was installed. Correct the machines, or name a different archive."
+    fi
+    for host in "${usable[@]}"; do
+        ! is_among "$host" "${empty[@]}" || doubts+=${seen[$host,address_doubt]:-}
+        doubts+=${seen[$host,doubts]:-}
+        while read -r text; do [[ -z $text ]] || warn "$host: $text"; done <<<"${seen[$host,doubts]:-}"
+    done
+    [[ -z $doubts ]] || confirm "etcd may not work with these files, and nothing is installed yet. Install them on ${empty[*]}?" anyway
+}
 
 # shellcheck disable=SC2016 # the host expands it
 upload_host_files() { as_root "$1" sh -c 'mkdir -m 700 "$0" && cat >"$0/files.tar.gz"' "$(host_files_path)" <"$scratch/$1.files.tar.gz"; }

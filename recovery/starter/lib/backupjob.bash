@@ -30,7 +30,11 @@ describe_job_fault() {
     local minutes=${seen[$1,backup_minutes]:-} advice="see 'journalctl -u etcd-backup', and run 'systemctl start etcd-backup'"
     case ${seen[$1,backup_job]:-} in
         '') echo "cannot read the state of the backup job" ;;
-        missing) echo "the backup job is not installed: run install-backup.sh" ;;
+        missing)
+            advice="run install-backup.sh"
+            [[ -z ${seen[$1,lacks]:-} ]] || advice="a recovery installs it from the host's archive"
+            echo "the backup job is not installed: $advice"
+            ;;
         failed) echo "the last run of the backup job etcd-backup.service has failed, or it has never run: $advice" ;;
         *)
             if [[ ! $minutes =~ ^[0-9]+$ ]]; then

@@ -18,6 +18,9 @@ overlap() {
     return 1
 }
 
+# host_files_path prints the directory in which a host keeps the files of its archive, until they are installed.
+host_files_path() { echo "/run/etcd-recovery-$run_id"; }
+
 mebibytes() { echo $((($1 + 1048575) / 1048576)); }
 
 # read_fact NAME HOST sets fact. A plain value overrides an array, and a new host has the facts of the one that it replaces.

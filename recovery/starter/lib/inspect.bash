@@ -112,7 +112,7 @@ show_data() {
     show_row HOST STATE REVISION KEYS SIZE "CLUSTER ID" MEMBERS
     for host in "${hosts[@]}" "${left_out[@]}"; do
         unknown='?' revision=${seen[$host,revision]:+${seen[$host,data_revision]:-${seen[$host,revision]}}}
-        [[ ${seen[$host,state]} != stopped ]] || has_unread_data "$host" || unknown=-
+        ! is_among "${seen[$host,state]}" stopped empty || has_unread_data "$host" || unknown=-
         show_row "$host" "${seen[$host,state]}" "${revision:-$unknown}" "${seen[$host,keys]:-}" \
             "${seen[$host,bytes]:+$(mebibytes "${seen[$host,bytes]}") MiB}" "${seen[$host,cluster]:-}" "${seen[$host,member_names]:-}"
     done

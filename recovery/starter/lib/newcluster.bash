@@ -11,7 +11,7 @@ fetch_old_data() {
     directory=${directory##*[:/]}
     [[ $# == 1 && $directory == before-* ]] || die "--undo requires HOST:before-TIME, from the directories that are listed above"
     is_among "$host" "${hosts[@]}" || die "$host is not one of ${hosts[*]}"
-    require_no_problems "${hosts[@]}"
+    [[ ${seen[$host,lacks]:-} ]] || require_no_problems "$host"
     step "$host" report_database_size "$directory"
     check_local_space "${seen[$host,database_bytes]}"
     require_no_problems
@@ -26,6 +26,7 @@ fetch_old_data() {
 undo() {
     choose_hosts
     fetch_old_data "$@"
+    set_up_empty_hosts
     finish_earlier_run "Finish the interrupted restore of $source_name?"
     review_snapshot
     stage_snapshot

@@ -60,7 +60,7 @@ read_report() {
     local key value
     while read -r key value; do
         case $key in
-            problem | defect | warning | note) seen[$1,${key}s]+=$value$'\n' ;;
+            problem | defect | doubt | warning | note) seen[$1,${key}s]+=$value$'\n' ;;
             *revision | keys | *bytes | *mib) seen[$1,$key]=${value##*[!0-9]*} ;; # bash would evaluate any other text
             *) seen[$1,$key]=$value ;;
         esac
@@ -76,8 +76,9 @@ call() {
 host_program() {
     local host=$1 is_claimed=${claimed[$1]:-} previous_run=${seen[$1,record_run]:-} etcd_user=''
     [[ $auth != password ]] || etcd_user=${ETCDCTL_USER:-}
-    declare -p host is_claimed previous_run etcd_user run_id stamp timeout checks_only restarts_etcd restores_data staging_dir \
-        auth config_files etcd_version predecessor name peer_url client_url host_facts "${host_facts[@]}"
+    local has_archives=$backups_use_age$has_host_files$chosen_archive
+    declare -p host is_claimed previous_run etcd_user has_archives run_id stamp timeout checks_only restarts_etcd restores_data \
+        staging_dir auth config_files etcd_version predecessor name peer_url client_url host_facts "${host_facts[@]}"
     cat "$scratch/host-library"
 }
 

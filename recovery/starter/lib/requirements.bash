@@ -50,6 +50,7 @@ list_problems() {
     local host text all=()
     for host; do
         [[ ${seen[$host,state]} != unreachable ]] || all+=("$host is unreachable: ${seen[$host,ssh_error]:-}")
+        [[ -z ${seen[$host,lacks]:-} ]] || all+=("$host: $(describe_lack "$host")")
         while read -r text; do [[ -z $text ]] || warn "$host: $text"; done <<<"${seen[$host,warnings]:-}${seen[$host,defects]:-}"
         while read -r text; do [[ -z $text ]] || all+=("$host: $text"); done <<<"${seen[$host,problems]:-}"
     done

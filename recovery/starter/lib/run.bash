@@ -73,6 +73,11 @@ read_options() {
                 staging_dir=$2
                 shift
                 ;;
+            --archive)
+                [[ ${2:-} == [!-]*[!/] ]] || usage_error "--archive requires a file, s3://BUCKET/KEY or HOST:/PATH"
+                chosen_archive=$2
+                shift
+                ;;
             --age-identity)
                 [[ ${2:-} == [!-]* ]] || usage_error "--age-identity requires a file"
                 choose_key "$2"

@@ -70,6 +70,7 @@ show_logs() {
     run_on_hosts "$*" show_log
     for host; do
         echo "The state of etcd on $host is: ${seen[$host,conflict]:-${seen[$host,state]}}. Its log ends with:"
-        cat "$scratch/$host.out"
+        sed 's/^/  /' "$scratch/$host.out"
+        echo
     done >&2
 }

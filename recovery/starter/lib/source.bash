@@ -21,6 +21,7 @@ choose_survivor() {
 
 # use_survivor makes the database of $survivor the source.
 use_survivor() {
+    is_among "$survivor" "${hosts[@]}" || die "$survivor is unreachable or left out, so its data cannot be used"
     source_name="the data of $survivor" source_revision=${seen[$survivor,data_revision]:-0}
     source_ids=${seen[$survivor,history]:-} source_names=${seen[$survivor,member_names]:-} source_urls=${seen[$survivor,member_urls]:-}
     source_bytes=$((${seen[$survivor,bytes]:-0} + (16 << 20))) # etcd allocates its file ahead
@@ -41,6 +42,7 @@ choose_hosts() {
 review_snapshot() {
     [[ $has_upload_begun ]] || check_space "$source_bytes" "${hosts[@]}"
     review_source "${hosts[@]}"
+    confirm_newer_copies "$source_name" "$source_revision"
     claim "${hosts[@]}"
     [[ $has_upload_begun ]] || start_upload
     confirm_new_cluster "Restore $source_title on ${hosts[*]}, and lose all later writes?" "${hosts[@]}"
@@ -48,12 +50,12 @@ review_snapshot() {
 
 # review_survivor checks the hosts, and asks all questions of a rebuild.
 review_survivor() {
-    is_among "$survivor" "${hosts[@]}" || die "$survivor is unreachable or left out, so its data cannot be used"
     use_survivor
     check_space "$source_bytes" "${hosts[@]}"
     check_local_space "$source_bytes"
     review_source "${hosts[@]}"
-    say "If your last backup has a higher revision than $survivor, use restore.sh, which shows it before it asks."
+    confirm_newer_copies "$source_name" "$source_revision"
+    warn_of_needless_rebuild
     claim "${hosts[@]}"
     confirm_new_cluster "Replace the data on ${hosts[*]} with that of $survivor?" "${hosts[@]}"
 }
@@ -61,16 +63,7 @@ review_survivor() {
 # review_source HOST... compares the source with the data that it would replace.
 review_source() {
     local host
-    check_fencing
-    require_no_problems "${hosts[@]}"
-    refuse_working_cluster "$@"
-    if [[ $survivor ]] && ((source_revision <= 1)); then
-        die "$survivor has no usable data. $(advise_on_state)"
-    fi
-    confirm_foreign_source
-    if [[ -z $undoes ]] && ((kept_revision > source_revision && kept_revision > newest_revision)); then
-        warn "$kept has revision $kept_revision, and $source_name only $source_revision. To use it instead, see --undo."
-    fi
+    require_usable_source "$@"
     [[ -z $rolls_back ]] || confirm_rollback "$@"
     confirm_loss "$@"
 
@@ -80,6 +73,17 @@ review_source() {
             warn "The data may exceed the quota on $host, and etcd would then refuse writes. Raise quota-backend-bytes there."
         fi
     done
+}
+
+# require_usable_source HOST... precedes every change of these hosts.
+require_usable_source() {
+    check_fencing
+    require_no_problems "${hosts[@]}"
+    refuse_working_cluster "$@"
+    if [[ $survivor ]] && ((source_revision <= 1)); then
+        die "$survivor has no usable data. $(advise_on_state)"
+    fi
+    confirm_foreign_source
 }
 
 # refuse_working_cluster HOST... A cluster that is behind the source has lost data, as when empty hosts have formed it.
@@ -176,9 +180,6 @@ check_fencing() {
             serving | no-*) problems+=("etcd still runs on $host, but is left out, which can split the cluster: stop it") ;;
             *) urls+=("${peer_url[$host]}") ;;
         esac
-        if ((${seen[$host,revision]:-0} > source_revision)); then
-            warn "$host is left out, but has a higher revision than $source_name."
-        fi
     done
     if answers "${urls[@]}"; then
         problems+=("etcd still runs at $answering, but is left out, which can split the cluster: stop it, or let this script reach it")

@@ -59,13 +59,7 @@ adopt_identity() {
 # review_replacement checks the hosts, and asks all questions.
 review_replacement() {
     local host
-    find_cluster
-    sort_members
-    check_etcd_login "${others[@]}"
-    check_space "${seen[$contact,bytes]:-0}" "${joining[@]}"
-    check_targets
-    check_former_hosts
-    require_no_problems "${others[@]}" "${joining[@]}"
+    require_cluster_to_join
 
     # The contact's revision must be newer than any that was read on a member of the same cluster.
     observe_hosts "$contact" probe 15
@@ -73,6 +67,7 @@ review_replacement() {
     [[ ${seen[$contact,member_ids]} == "${confirmed_ids:=${seen[$contact,member_ids]}}" ]] ||
         die "the members have changed meanwhile: run this command again"
     for host in "${joining[@]}"; do confirm_target "$host"; done
+    confirm_newer_copies "the cluster on ${others[*]}" "${seen[$contact,revision]:-0}"
     [[ ${seen[$contact,revision]} != 1 ]] || warn "The cluster on ${others[*]} has no data. To get the data back, use restore.sh."
     ((${#without[@]} == 0)) || say "${without[*]} will not be in the cluster."
     announce_comparison
@@ -85,6 +80,16 @@ review_replacement() {
     else
         confirm "Remove ${without[*]} from the cluster?"
     fi
+}
+
+require_cluster_to_join() {
+    find_cluster
+    sort_members
+    check_etcd_login "${others[@]}"
+    check_space "${seen[$contact,bytes]:-0}" "${joining[@]}"
+    check_targets
+    check_former_hosts
+    require_no_problems "${others[@]}" "${joining[@]}"
 }
 
 # find_cluster sets contact to the serving host with the newest data.
@@ -181,8 +186,9 @@ check_targets() {
     for host in "${joining[@]}"; do
         if [[ ${seen[$host,state]} == unreachable ]]; then
             problems+=("if the host is lost for good, name a new host after it, or remove its member with --without")
-        elif is_among "$host" "${usable[@]}" && [[ -z ${seen[$host,can_edit_members]:-} ]] && ((${#staying[@]} != ${#hosts[@]} - 1 || changes)); then
-            add_problem "$host" "this script cannot edit initial-cluster, so it can only replace a single member at its old address"
+        elif is_among "$host" "${usable[@]}" && ((${#staying[@]} != ${#hosts[@]} - 1 || changes)); then
+            read_fact members_edit "$host"
+            [[ $fact ]] || add_problem "$host" "this script cannot edit initial-cluster, so it can only replace a single member at its old address"
         fi
     done
 }

@@ -9,6 +9,7 @@ check() {
     [[ -z $restarts_etcd || $restores_data ]] || targets=("${hosts[@]}")
     inspect
     show_hosts
+    show_evidence
     check_space "$largest_bytes" "${usable[@]}"
     check_requirements
     check_members "${usable[@]}"

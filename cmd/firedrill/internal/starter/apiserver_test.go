@@ -85,8 +85,9 @@ func TestAnEmptyHostGetsItsKubeletAndOnlyAJobThatIsScheduled(t *testing.T) {
 		systemctl() { case $1 in enable) echo "enable ${*: -1}" ;; is-enabled) false ;; esac; }
 		may_run_member() { false; }; install_tools() { :; }; enter_phase() { :; }
 		install_path() { echo "install $1"; }
-		mkdir copy; tar -czf copy/files.tar.gz -C saved .
-		install_host_files "$PWD/copy" "$1"`
+		host_files_path() { echo "$PWD/copy"; }
+		mkdir copy; mv saved copy/root
+		install_host_files "$1" m1 archive`
 	job := []string{"/opt/etcd-backup/backup.sh", "/etc/systemd/system/etcd-backup.service", "/etc/systemd/system/etcd-backup.timer"}
 	for scheduled, getsJob := range map[string]bool{"m1 m2": true, "m2": false} {
 		dir := t.TempDir()

@@ -23,10 +23,73 @@ func TestRestoreShowsTheArchivesOfAnotherCluster(t *testing.T) {
 }
 
 func TestAnEmptyHostGetsTheFilesOfTheSameCluster(t *testing.T) {
-	const choose = `; choose_archive m2 "$(at 3 a1 m1)"; echo "$archive"`
+	const choose = `; named_archive=$(at 3 a1 m1); find_archive_of m2 || refuse_without_archive m2; echo "$archive"`
 	expectCalls(t, generate(t, "systemd", "data-lost"), storedArchives, map[string]string{
 		"saved 2 a1 m2; saved 3 b1 m2" + choose: "store/etcd-20300102T000000Z-0+a1-m2.tar.age\n$",
-		"saved 3 '' m2" + choose:                "^WARNING: .* another cluster .*store/etcd-20300103T000000Z-m2.tar.age\n$",
+		"saved 3 '' m2" + choose:                "^WARNING: .* different cluster .*store/etcd-20300103T000000Z-m2.tar.age\n$",
 		"saved 3 a1 other-m2" + choose:          "has no etcd.*exit status 1",
+	})
+}
+
+// atDestination puts the directory of storedArchives into the settings of m1's job, and lets that host report.
+const atDestination = storedArchives + `
+	try_step() { :; }; backup_setting() { :; }
+	has m1 serving revision=9 cluster=a1 "destination=$PWD/store"`
+
+func TestAnEmptyHostGetsItsNewestArchive(t *testing.T) {
+	const choose = `; named_archive=''; find_archive_of m2 || refuse_without_archive m2; echo "$archive"`
+	expectCalls(t, generate(t, "systemd", "member-lost"), atDestination, map[string]string{
+		"saved 1 a1 m2; saved 2 a1 m2; saved 3 b1 m2" + choose:                  `^/\S+/store/etcd-20300102T000000Z-0+a1-m2.tar.age\n$`,
+		"saved 2 b1 m2" + choose:                                                "^WARNING: .* lacks the cluster ID of m1.*-0+b1-m2.tar.age\n$",
+		`saved 1 a1 m2; seen[m1,archives]=$(basename "$(at 2 a1 m2)")` + choose: `^m1:/\S+/etcd-20300102T`,
+		":" + choose:                     "store/ has no etcd.*--archive FILE.*exit status 1",
+		"seen[m1,destination]=" + choose: "name no destination.*exit status 1",
+	})
+}
+
+func TestOnlyADifferentArchiveReplacesInstalledFiles(t *testing.T) {
+	const (
+		prepare = atDestination + `; saved 2 a1 m2; targets=(m2) named_archive=''; newest_name=$(basename "$(at 2 a1 m2)")`
+		find    = `; find_empty_hosts; echo "[${empty[*]}]"`
+	)
+	expectCalls(t, generate(t, "systemd", "member-lost"), prepare, map[string]string{
+		"has m2 stopped lacks=files; has m3 stopped lacks=files" + find: `^\[m2]`,
+		"has m2 stopped lacks=files; predecessor[m2]=m9" + find:         `^\[]`,
+		"has m2 stopped" + find:                             `^\[]`,
+		"has m2 stopped record_archive=$newest_name" + find: `^\[]`,
+		"has m2 no-answer record_archive=earlier" + find:    `^\[m2]`,
+		"has m2 serving record_archive=earlier" + find:      `^\[]`,
+	})
+}
+
+func TestANewerCopyNeedsItsOwnWord(t *testing.T) {
+	const (
+		prepare = atDestination + `; has m1 stopped revision=; find_key() { :; }
+			ask() { confirm_newer_copies "${1:-snap}" 500; }
+			restore() { snapshot=file; ask "$(at "$@")"; }
+			backup_has() { backups_use_age=yes; eval "print_revision_of() { $1; }"; }`
+		asks = ".*asked for older\n$"
+	)
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"has m1 stopped kept=before-1 kept_revision=501; ask":              "--undo m1:before-1" + asks,
+		"has m1 stopped kept=before-1 kept_revision=500; ask":              "^$",
+		"has m1 stopped copy=/data/copy.db copy_revision=501; ask":         "restore.sh m1:/data/copy.db" + asks,
+		"left_out=(m2); seen[m2,state]=stopped seen[m2,revision]=501; ask": "m2 is left out" + asks,
+
+		"restore 3 a1 m1":                 "^$",
+		"restore 1 a1 m1":                 "20300103T.* is a later backup" + asks,
+		"saved 4 a1 m2; restore 3 a1 m1":  "20300104T" + asks,
+		"rolls_back=yes; restore 1 a1 m1": "^$",
+
+		"touch store/etcd-20300103T001500Z-00000000000000a1-m2.tar.age; restore 3 a1 m1": "^$",
+		"touch store/etcd-20300103T000001Z-00000000000000a1-m1.tar.age; restore 3 a1 m1": asks,
+		"touch store/etcd-20300103T000001Z-00000000000000b1-m2.tar.age; restore 3 a1 m1": asks,
+
+		"backup_has 'echo 501'; ask":    "20300103T.* has revision 501" + asks,
+		"backup_has 'echo 500'; ask":    "^Reading [^\n]*\n$",
+		"backup_has 'die damaged'; ask": "was not compared: damaged\n$",
+
+		"echo $(($(minutes_of 20280301T000500Z) - $(minutes_of 20280229T235000Z)))": "^15\n$",
+		"echo $(($(minutes_of 20310101T000800Z) - $(minutes_of 20301231T230900Z)))": "^59\n$",
 	})
 }

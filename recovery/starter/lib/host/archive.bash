@@ -1,54 +1,24 @@
 # Installs the settings and the certificates that backup.sh has saved.
+#
+# The file .installed in the data directory lists the files that an unfinished run has added to the machine.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-# report_if_empty checks the mounts, because a claim would create the data directory below them.
-report_if_empty() {
-    local path
-    read_record
-    read_settings || true # a missing file is what this looks for
-    is_empty || return 0
-    for path in $mount_points; do
-        mountpoint -q "$path" || die "$path is not mounted: mount it, or remove it from the fact mount_points"
-    done
-    echo "is_empty yes"
-}
-
-# is_empty follows read_record and read_settings.
-is_empty() { lacks_files && ! may_run_member; }
-
-lacks_files() {
-    local files file
-    [[ ${record[phase]} != installing ]] || return 0
-    IFS=: read -ra files <<<"$tls_files"
-    [[ $names_peer_url ]] || files+=("${config_files[@]}") # a last resort, because the list has the files of all hosts
-    for file in "${files[@]}" ${manifest:+"$manifest"}; do
-        [[ -e $file ]] || return 0
-    done
-    lacks_settings
-}
-
-# A package may start etcd when it is installed, as Debian's does. That etcd is the only member of its own cluster, at the default
-# peer URL (DefaultInitialAdvertisePeerURLs in server/embed/config.go).
-has_default_database() { read_database "$db" && [[ $db_revision == 1 && $member_urls == http://localhost:2380 ]]; }
-
-# Without certificates, etcd cannot be asked.
-may_run_member() {
-    if is_database_open; then ! has_default_database; else [[ $(try_ports "$peer_url") != answering ]]; fi
-}
-
-# install_host_files DIRECTORY SCHEDULED_HOSTS follows block_start. It stops the supervisor, which must not read half of the files.
+# install_host_files SCHEDULED_HOSTS [HOST ARCHIVE]... follows check_host_files and block_start.
+# It stops the supervisor, which must not read half of the files.
 install_host_files() {
-    local path starter=$unit filter=()
-    unpacked=$1/root
+    local scheduled=$1 path starter=$unit filter=()
+    shift
+    until [[ $1 == "$host" ]]; do shift 2; done
+    unpacked=$(host_files_path)/root
     trap 'rm -rf "${unpacked%/root}"' EXIT
-    ! may_run_member || die "etcd has started meanwhile"
-    mkdir "$unpacked"
-    tar -xzpf "$1/files.tar.gz" -C "$unpacked"
+    [[ ${record[archive]} ]] || ! may_run_member || die "etcd has started meanwhile"
 
     [[ $supervisor != kubelet ]] || starter=kubelet
     if [[ $starter ]] && systemctl cat "$starter" &>/dev/null; then systemctl stop "$starter"; fi
+    if [[ ${record[archive]} ]] && is_database_open; then "stop_$supervisor" >/dev/null; fi
+    withdraw_earlier_files
     # A run by hand would also write to the destination of the original, and an old job would remove its archives.
-    is_among "$host" "$2" || filter=(! -path '*/etcd-backup/backup.sh' ! -name etcd-backup.service ! -name etcd-backup.timer)
+    is_among "$host" "$scheduled" || filter=(! -path '*/etcd-backup/backup.sh' ! -name etcd-backup.service ! -name etcd-backup.timer)
     while IFS='' read -rd '' path; do install_path "$path"; done < <(find "$unpacked" -mindepth 1 "${filter[@]}" -printf '/%P\0')
 
     systemctl daemon-reload
@@ -56,7 +26,7 @@ install_host_files() {
     if runs_api_server && [[ $api_supervisor == kubelet ]]; then
         enable_unit kubelet || echo "WARNING: the kubelet cannot be enabled, so the API server will not start"
     fi
-    if is_among "$host" "$2"; then
+    if is_among "$host" "$scheduled"; then
         systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
         echo "When etcd serves, check that backups work: systemctl start etcd-backup"
     else
@@ -64,25 +34,42 @@ install_host_files() {
         echo "The backup job was NOT installed. If this host needs backups, run install-backup.sh when etcd serves."
     fi
     install_tools
-    enter_phase stopping
+    enter_phase stopping "archive=$2"
 }
 
 enable_unit() { systemctl is-enabled --quiet "$1" || systemctl enable --quiet "$1"; }
 
-# install_path PATH replaces nothing but etcd's settings on a host without data, which may be the defaults of a package.
+# withdraw_earlier_files moves aside what only the archive of an earlier run has, such as a drop-in.
+withdraw_earlier_files() {
+    local path
+    [[ -e $data_dir/.installed ]] || return 0
+    while IFS='' read -rd '' path; do
+        [[ (-f $path || -L $path) && ! -e $unpacked$path && ! -L $unpacked$path ]] || continue
+        mv -T "$path" "$(hidden_path "$path").before-$stamp"
+        echo "$path is not in this archive, and was moved to $(hidden_path "$path").before-$stamp"
+    done <"$data_dir/.installed"
+}
+
+# The kubelet and systemd ignore hidden files.
+hidden_path() { echo "${1%/*}/.${1##*/}"; }
+
 install_path() {
-    local saved=$unpacked$1 hidden=${1%/*}/.${1##*/} # the kubelet and systemd ignore hidden files
+    local saved=$unpacked$1 hidden
+    hidden=$(hidden_path "$1")
     if [[ -e $1 || -L $1 ]]; then
-        [[ -f $saved && ! -L $saved && $(sha256sum <"$saved") != "$(sha256sum <"$1")" ]] || return 0
-        if ! is_among "$1" "${config_files[@]}" || { [[ -e $db ]] && ! has_default_database; }; then
-            echo "WARNING: $1 differs from the backup, and is kept"
+        ! is_installed "$1" || return 0
+        if is_among "$1" /etc/{passwd,group,shadow,gshadow,machine-id,fstab}; then # a container may mount them
+            echo "$1 is kept, because it describes the accounts or the hardware of this machine"
             return 0
         fi
-        cp -a "$1" "$hidden.before-$stamp"
-        echo "$1 is replaced, and was copied to $hidden.before-$stamp"
+        cp -aT "$1" "$hidden.before-$stamp"
+        echo "$1 is replaced, and was moved to $hidden.before-$stamp"
+    elif [[ ! -d $saved || -L $saved ]]; then
+        printf '%s\0' "$1" >>"$data_dir/.installed"
     fi
 
     if [[ -d $saved && ! -L $saved ]]; then
+        rm -f "$1"
         mkdir -p "$hidden.new"
         chown --reference "$saved" "$hidden.new"
         chmod --reference "$saved" "$hidden.new"
@@ -92,4 +79,18 @@ install_path() {
     fi
     mv -T "$hidden.new" "$1"
     ! command -v restorecon >/dev/null || restorecon "$1" || true # SELinux labels a file by its first name
+}
+
+# is_installed PATH accepts any directory for a directory, because it has other files too. A link may lead to it, as /lib does.
+is_installed() {
+    local saved=$unpacked$1 target
+    if [[ -L $saved ]]; then
+        target=$(readlink "$saved")
+        [[ $target == /* ]] || target=${1%/*}/$target
+        [[ -L $1 ]] && [[ $(readlink "$1") == "$(readlink "$saved")" || (-d $1 && $1 -ef $target) ]]
+    elif [[ -d $saved ]]; then
+        [[ -d $1 ]]
+    else
+        [[ -f $1 && $(stat -Lc '%a %u %g' "$1") == "$(stat -c '%a %u %g' "$saved")" && $(sha256sum <"$1") == "$(sha256sum <"$saved")" ]]
+    fi
 }

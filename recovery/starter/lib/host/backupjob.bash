@@ -12,7 +12,7 @@ report_backup_job() {
     fi
     report backup_job
     echo "backup_timer $(systemctl is-active etcd-backup.timer)"
-    echo "public_keys $(print_public_keys | grep -Eo '\<age1[[:alnum:]]+' | tr '\n' ' ')"
+    echo "public_keys $(job_setting public_keys | grep -Eo '\<age1[[:alnum:]]+' | tr '\n' ' ')"
 
     [[ -e $last ]] || last=$success # the job's version 3 has only that
     [[ -e $last ]] || return 0
@@ -21,11 +21,20 @@ report_backup_job() {
     echo "last_backup $(date -u -r "$last" '+%F %R UTC'), $((backup_minutes / 60)) h $((backup_minutes % 60)) min ago$(sed 's/^/, as /' "$last")"
 }
 
-print_public_keys() (
+# report_destination also lists a directory, which only the hosts may have mounted.
+report_destination() {
+    local destination
+    destination=$(job_setting destination)
+    report destination
+    [[ $destination != /* ]] || echo "archives $(timeout 10 ls "$destination/" | grep -x 'etcd-\S*\.tar\.age' | tr '\n' ' ')"
+}
+
+# job_setting NAME
+job_setting() (
     set +e
     # shellcheck disable=SC1090
     for file in /etc/etcd-backup.{conf,env}; do source "$file" &>/dev/null; done
-    echo "$public_keys"
+    echo "${!1}"
 )
 
 # unpack_backup_job DIRECTORY sets new_job to the directory, which has job.tar.

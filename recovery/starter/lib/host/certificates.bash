@@ -28,13 +28,15 @@ check_date() {
     [[ -z ${x509[$1]} && $(<"$1") == *'BEGIN CERTIFICATE'* ]] || return 0
     x509[$1]=$(openssl x509 -in "$1" -noout -pubkey -checkend $thirty_days 2>&1)
     [[ ${x509[$1]} == *"will expire"* ]] || return 0
-    # openssl reads only the first certificate, and a bundle of CAs may have a newer one too.
-    if openssl x509 -in "$1" -checkend 0 >/dev/null || (($(grep -c 'BEGIN CERTIFICATE' "$1") > 1)); then
-        warning "a certificate in $1 expires within 30 days, on $(openssl x509 -in "$1" -noout -enddate | cut -d = -f 2): renew it"
-    else
+    if has_expired "$1"; then
         problem "$1 has expired: renew it"
+    else
+        warning "a certificate in $1 expires within 30 days, on $(openssl x509 -in "$1" -noout -enddate | cut -d = -f 2): renew it"
     fi
 }
+
+# openssl reads only the first certificate, and a bundle of CAs may have a newer one too.
+has_expired() { [[ $(grep -c 'BEGIN CERTIFICATE' "$1") == 1 && $(openssl x509 -in "$1" -noout -checkend 0 2>&1) == *"will expire"* ]]; }
 
 # check_tls_settings client|peer
 check_tls_settings() {

@@ -36,7 +36,7 @@ start_docker() {
 
 log_of_docker() {
     [[ -z $unit ]] || log_of_systemd
-    each_container logs --tail 20
+    each_container logs --tail "$log_lines"
 }
 
 run_compose() { bash -c "$compose \"\$@\"" compose "$@"; }

@@ -4,7 +4,7 @@
 # inspect_host [TARGET...]. A host that will join the cluster may have a new address, so its own settings count.
 inspect_host() {
     set +e +o pipefail
-    local program is_empty_host=''
+    local program lacks is_empty_host='' is_default_etcd=''
     echo "machine $HOSTNAME, at $(hostname -I 2>/dev/null)"
     for program in cksum curl dd df du find grep install mountpoint od sed sha256sum stat sync tr wc xargs; do
         command -v "$program" >/dev/null || problem "$program is missing: install it"
@@ -12,23 +12,29 @@ inspect_host() {
     report data_dir supervisor
     report_record
 
+    read_settings
+    ! is_empty || is_empty_host=yes
+    if [[ $is_empty_host && $has_archives ]]; then check_empty_host; else check_installation "$@"; fi
+    check_disks
+    ! runs_default_etcd || is_default_etcd=yes
+    probe
+    [[ $state != empty ]] || note "etcd runs without your settings, as after the installation of a package"
+    check_data_files
+    report_other_data
+    [[ $supervisor == kubelet && ! -f $manifest ]] || check_tools # the manifest names their image
+    return 0
+}
+
+# check_installation [TARGET...] follows read_settings.
+check_installation() {
     "check_$supervisor"
     check_api_server
-    read_settings
     check_settings
     if is_among "$host" "$@"; then
         adopt_settings
         check_join
     fi
     check_certificates
-    check_disks
-    ! is_empty || is_empty_host=yes
-    probe
-    [[ $state != empty ]] || note "etcd runs without your settings, as after the installation of a package"
-    check_data_files
-    report_other_data
-    check_tools
-    return 0
 }
 
 nearest_directory() { if [[ -d $1 ]]; then echo "$1/"; else nearest_directory "$(dirname "$1")"; fi; }
@@ -93,7 +99,7 @@ check_data_files() {
 
 # report_other_data lists the databases that recoveries have staged or kept.
 report_other_data() {
-    local file kept kept_revision=0
+    local file kept kept_revision=0 copy copy_revision=0
     if read_database "$data_dir/.staging/member/snap/db"; then
         echo "staged_revision $db_revision"
     fi
@@ -104,9 +110,11 @@ report_other_data() {
             "$(used_mib "$file") MiB, written $(date -u -r "$file" '+%F %T UTC')"
         if [[ $db_revision != '?' && $file =~ /(before-[^/]*)/member/snap/db$ ]] && ((db_revision > kept_revision)); then
             kept=${BASH_REMATCH[1]} kept_revision=$db_revision
+        elif [[ $db_revision != '?' && $file == *.db ]] && ((db_revision > copy_revision)); then
+            copy=$file copy_revision=$db_revision
         fi
     done
-    report kept kept_revision
+    report kept kept_revision copy copy_revision
 }
 
 # try_ports URL... reports the URLs at which something listens.

@@ -9,13 +9,17 @@ check_kubelet() {
     elif is_database_open && ! systemctl is-active --quiet kubelet; then
         defect "the kubelet does not run, so nothing would restart etcd: start it"
     fi
+    check_container_runtime
+    [[ -f $manifest ]] || start_problem "$manifest is missing: stop the kubelet, and put it back"
+}
+
+check_container_runtime() {
     crictl ps &>/dev/null
     case $? in
         0) ;;
         127) note "crictl is missing, so containers are stopped with signals" ;;
         *) start_problem "'crictl ps' fails: start the container runtime" ;;
     esac
-    [[ -f $manifest ]] || start_problem "$manifest is missing: stop the kubelet, and put it back"
 }
 
 # Moving the manifest away is not enough: a kubelet that has not reached an API server since its start removes no Pod.
@@ -60,5 +64,7 @@ start_kubelet() { systemctl start kubelet; }
 log_of_kubelet() {
     local log newest=''
     for log in /var/log/pods/kube-system_etcd*/etcd/*.log; do [[ ! $log -nt $newest ]] || newest=$log; done
-    if [[ $newest ]]; then tail -n 20 "$newest"; else journalctl --unit kubelet --lines 20 --output cat --no-pager; fi
+    if [[ $newest ]]; then tail -n "$log_lines" "$newest"; else journalctl --unit kubelet --lines "$log_lines" --output cat --no-pager; fi
+    # A manifest that the kubelet cannot read starts no container.
+    [[ -z $newest ]] || journalctl --unit kubelet --lines 200 --output cat --no-pager | grep -F "$manifest" | tail -n 1 || true
 }

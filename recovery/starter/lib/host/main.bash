@@ -52,6 +52,7 @@ host_main() {
     export -n TMPDIR
     TMPDIR=/run # bash keeps here-strings in temporary files, and the disk may be full
     use_facts_of "$host"
+    [[ $1 == run_command ]] || forget_etcdctl_variables
     [[ -z $is_claimed ]] || require_owner "$run_id"
     "$@"
 }

@@ -20,7 +20,6 @@ check_join() {
     sed -E "$state_edit" "$state_file" | grep -Eiq '^[^#]*initial.cluster.state.*existing' ||
         problem "state_edit does not fit ${state_file:-this host}: update the facts"
     if [[ $members_edit ]]; then
-        echo "can_edit_members yes"
         sed -E "$members_edit" "$members_file" | grep -q '^[^#]*@MEMBERS@' || problem "members_edit does not fit $members_file: update the facts"
     fi
 

@@ -55,8 +55,8 @@ observe() {
         other_data=yes conflict="etcd answers at $endpoint, but does not use the data in $data_dir: correct data_dir"
     fi
     # An etcd that answers from other data may be a member whose files were deleted.
-    if [[ $is_empty_host && $state != stopped && -z $other_data ]]; then
-        state=empty conflict='' metrics=''
+    if [[ $is_default_etcd || ($is_empty_host && $state != stopped && -z $other_data) ]]; then
+        state=empty conflict='' metrics='' other_data=''
     fi
 }
 

@@ -7,6 +7,7 @@
 #   copy                a copy of the survivor's database, which is deleted when that cluster is verified
 #   replaced_directory, replaced_revision
 #                       the data that the unfinished run has moved aside
+#   archive             the archive whose files the unfinished run has installed
 #   staying_ids         the members that had this member's data when it was stopped for its replacement
 #   restored_revision, source_revision, source_ids
 #                       where the data came from. They stay, because a bumped revision does not tell how old the data is.
@@ -67,7 +68,10 @@ enter_phase() { update_record "phase=$1" "unfinished=${record[command]}" "${@:2}
 claim_host() {
     prepare_directory
     replace_record "$previous_run" "run=$run_id" "who=$1" "command=$2"
-    [[ -z $previous_run ]] || kill_commands_of "$previous_run"
+    if [[ $previous_run ]]; then
+        kill_commands_of "$previous_run"
+        rm -rf "$(run_id=${previous_run//\//} host_files_path)"
+    fi
     install_tools
 }
 
@@ -75,6 +79,7 @@ claim_host() {
 release_host() {
     kill_commands_of "$run_id"
     rm -f "$(upload_path)"
+    rm -rf "$(host_files_path)"
     [[ $1 || ! -e $data_dir/.staging/$run_id ]] || rm -rf "$data_dir/.staging"
     update_record run= who= command=
 }
@@ -83,7 +88,8 @@ release_host() {
 finish_host() {
     [[ ${record[copy]##*/} != .survivor-*.db ]] || rm -f "${record[copy]}"
     discard_staged_files
-    update_record run= who= command= phase= unfinished= clients= source= hosts= copy= staying_ids= replaced_directory= replaced_revision=
+    rm -f "$data_dir/.installed"
+    update_record run= who= command= archive= phase= unfinished= clients= source= hosts= copy= staying_ids= replaced_directory= replaced_revision=
 }
 
 # kill_commands_of RUN

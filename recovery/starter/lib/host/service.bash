@@ -32,10 +32,13 @@ start_etcd() {
     rm -f "$data_dir/proxy"
     sync "$data_dir"
     "start_$supervisor" >/dev/null
-    [[ $1 != starting ]] || start_api_server
+    if [[ $1 == starting || ($1 == joining && ${record[archive]}) ]]; then start_api_server; fi
 }
 
-show_log() { "log_of_$supervisor" 2>&1; }
+log_lines=30 # after an unknown flag, etcd also prints its usage
+
+# etcd logs the value of each variable that begins with ETCD_ (pkg/flags/flag.go), and an image may take a password from one.
+show_log() { "log_of_$supervisor" 2>&1 | sed -E 's/((PASSWORD|SECRET)\w*=).*/\1.../' | tr -d '\000-\010\013-\037' | cut -c 1-500; }
 
 # replay_log SECONDS runs etcd for a while. Without quorum, it cannot report that it has applied its log.
 replay_log() {
@@ -59,4 +62,4 @@ start_systemd() {
     systemctl start --no-block "$unit" $dependent_units
 }
 
-log_of_systemd() { journalctl --unit "$unit" --lines 20 --output cat --no-pager; }
+log_of_systemd() { journalctl --unit "$unit" --lines "$log_lines" --output cat --no-pager; }

@@ -53,6 +53,14 @@ check_etcdctl() {
     output=$(run_etcdctl 10 "$subject" list 2>&1) || echo "etcdctl_error ${output##*$'\n'}"
 }
 
+# etcdctl refuses a flag that is also set by a variable (pkg/flags/flag.go), and other variables change its API or its output.
+forget_etcdctl_variables() {
+    local variable
+    for variable in "${!ETCDCTL_@}"; do
+        if [[ $etcd_user == *:* ]] || ! is_among "$variable" ETCDCTL_USER ETCDCTL_PASSWORD; then unset "$variable"; fi
+    done
+}
+
 # run_etcdctl SECONDS ARGUMENT... sends a request to this host's etcd. The password is in no command line, which ps would show.
 run_etcdctl() (
     [[ $endpoint ]] || find_endpoint

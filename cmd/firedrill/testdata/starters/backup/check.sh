@@ -21,5 +21,6 @@ run 1 restore.sh --check
 says 'PROBLEM: m2: .*etcd-backup.service has failed' 'PROBLEM: m3: the backup job is not scheduled' 'no host has a working backup job'
 
 lose "$all"
-run 0 restore.sh /tmp/snapshot.db
+answers='older yes' run 0 restore.sh /tmp/snapshot.db
+says 'tar.age has revision 4'
 is_recovered old

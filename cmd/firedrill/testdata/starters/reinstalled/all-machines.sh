@@ -1,0 +1,16 @@
+#!/bin/bash
+# Every host is reinstalled, and the package has started etcd on two of them. The operator names an older archive.
+. ./reinstalled/lib.sh
+
+backup "$all"
+older=m1:$(newest m1)
+at m1 'etcdctl put age newer'
+backup "$all"
+reinstall "$all"
+start_package "$all" /var/lib/etcd
+stop m3
+
+answers='yes yes' run 1 restore.sh "$older"
+says "$(newest m3) is a later backup" 'Type older'
+answers='yes yes' run 0 restore.sh "m1:$(newest m1)"
+is_recovered newer
