@@ -109,7 +109,8 @@ find_later_archive() {
     list_directory "$directory"
     search_destinations
     while IFS='' read -r file; do
-        parse_archive_name "$file" && [[ $archive_time > $time ]] || continue
+        parse_archive_name "$file" || continue
+        [[ $archive_time > $time ]] || continue
         chosen=$file
         if [[ $is_later || $archive_cluster != "$cluster" ]] || is_among "$archive_host" "${round[@]}" ||
             (($(minutes_of "$archive_time") - $(minutes_of "$time") > 60)); then

@@ -5,10 +5,11 @@
 backup "$all"
 good=$(newest m2)
 at m2 'cd /etc/etcd/pki; openssl req -x509 -key peer.key -subj /CN=m2 -out peer.crt
+    echo cert_file=/root/original/pki/peer.crt >/etc/etcd-backup.env # so that the job still reaches etcd
     mkdir /etc/systemd/system/etcd.service.d; printf "[Service]\nNice=1\n" >/etc/systemd/system/etcd.service.d/wrong.conf'
 backup m2
 reinstall m2
-at m2 'rm -r /etc/systemd/system/etcd.service.d'
+at m2 'rm -r /etc/systemd/system/etcd.service.d /etc/etcd-backup.env'
 
 at m1 "mkdir /srv/renamed; cp $(newest m3) /srv/renamed/${good##*/}"
 run 1 replace-member.sh --archive "m1:/srv/renamed/${good##*/}" m2
