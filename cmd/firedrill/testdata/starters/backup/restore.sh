@@ -47,7 +47,8 @@ tar -cC /tmp/store . | ssh root@m1 'tar -xC /srv && touch /srv/etcd-{2020,2999}0
 run 1 "$(edited restore.sh 's/^ +\[\[ -z .starter \]\] .*/exit 1/')" "$on_node"
 says 'will be scheduled on m1 m2 m3' 'm2: /etc/default/etcd is replaced' 'run this command again'
 at "$all" 'test -f /var/lib/etcd/proxy' || fail "etcd could start without data"
-run 0 restore.sh "$on_node"
+answers='yes older yes' run 0 restore.sh "$on_node"
+says 'etcd-29990101T000000Z-m2.tar.age is a later backup'
 is_recovered new
 files | diff /tmp/files - || fail "the hosts have other files than before"
 at "$all" 'systemctl is-enabled etcd; systemctl is-active etcd-backup.timer; systemctl start etcd-backup; ! ls -d /run/etcd-recovery-* 2>/dev/null'
