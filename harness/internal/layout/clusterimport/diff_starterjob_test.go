@@ -115,6 +115,18 @@ func TestDiffSaysThatItHasNoSettingsToCompare(t *testing.T) {
 	wantDiff(t, options, "unread : the destination and the key of the backups were not compared, because backup.conf does not exist")
 }
 
+func TestAReleasedPlanMayHaveBlankSettings(t *testing.T) {
+	importWithStarterJob(t, "")
+	edit(t, "backup.conf", "", "destination=\npublic_keys=\n")
+	options := DiffOptions{BackupSettings: "backup.conf"}
+	wantIn(t, wantDiff(t, options), "backup.conf does not set them")
+
+	for _, dir := range []string{"a/", "out/all/"} {
+		edit(t, dir+layout.StarterJobScript, "version 3.", "version 4.")
+	}
+	wantDiff(t, options, "unread : the destination and the key of the backups were not compared, because backup.conf does not set them")
+}
+
 func TestTheJobsSettingsAreComparedByTheirValues(t *testing.T) {
 	t.Chdir(t.TempDir())
 	installed, err := parseJobSettings("destination=s3://ours/$HOSTNAME\npublic_keys='age1a age1b'\n")

@@ -91,28 +91,29 @@ func (c *comparison) plannedSettings() jobSettings {
 
 	f := Finding{
 		Text:   notCompared + name,
-		Advice: "if the job is installed, copy a node's " + layout.StarterJobSettings + " to " + name,
+		Advice: "copy a node's " + layout.StarterJobSettings + " to " + name + ", check its destination and its key, and compare again",
 	}
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && slices.ContainsFunc(c.members, (*node).predatesInstaller):
-		f.Text += " does not exist"
-		c.note(f)
 	case errors.Is(err, fs.ErrNotExist):
 		f.Text += " does not exist"
-		c.unread(f)
 	case err != nil:
 		f.Text += " cannot be read: " + err.Error()
 		c.unread(f)
+		return nil
 	case settings["destination"] == "" || settings["public_keys"] == "":
 		f.Text += " does not set them"
-		c.unread(f)
 	default:
 		return settings
+	}
+	if slices.ContainsFunc(c.members, (*node).predatesInstaller) {
+		c.note(f)
+	} else {
+		c.unread(f)
 	}
 	return nil
 }
 
-// predatesInstaller reports whether the directory has version 3 of the job, whose plans were complete without a backup.conf.
+// predatesInstaller reports whether the directory has version 3 of the job, whose plans were complete without its settings.
 func (n *node) predatesInstaller() bool {
 	return bytes.Contains(n.copied.Files["/"+layout.StarterJobScript].Content, []byte(layout.StarterJobTemplate+", version 3."))
 }
