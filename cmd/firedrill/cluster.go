@@ -40,11 +40,12 @@ func (a *app) newClusterCommand() *cobra.Command {
 		Long:    "Write the files of a built-in cluster into DIR, which must be new or empty. Then replace them with your nodes' files.",
 		Example: clusterExample,
 		Args:    usage.OneArg,
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Clean(args[0])
 			if err := drill.WriteCluster(dir, from); err != nil {
 				return err
 			}
+			a.warnOfIgnored(c.Context(), filesOfCluster(clusterPath(dir), nil)...)
 			a.console.Say("wrote %s; replace its files with your nodes' files, and then check how firedrill interprets them:\n"+
 				"  firedrill run quorum-lost --cluster %[1]s --runbook FILE --dry-run", words.Quote(clusterPath(dir)))
 			return nil

@@ -174,6 +174,10 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 		err = errors.Join(err, unusable)
 	}
 
+	if len(diff.Updated) > 0 {
+		a.warnOfIgnored(ctx, filesOfCluster(o.diff.Dir, nil)...)
+	}
+
 	result := diffResult(o.diff.Dir, diff)
 	result.Subject = locationOf(o.plan, "cluster").Subject
 	result.WasUpdate = o.diff.Update

@@ -49,12 +49,16 @@ func reviewRunbooks(o diffOptions, before, after starter.Set, isUpdated bool) (r
 }
 
 func commandToUpdate(o diffOptions) string {
+	if o.plan.Path == "" {
+		return "firedrill runbook update FILE... --cluster " + words.Quote(o.diff.Dir) + "   # if you use these starters"
+	}
+	return commandToUpdatePlan(o.plan)
+}
+
+func commandToUpdatePlan(plan planfile.Plan) string {
 	const command = "firedrill runbook update"
-	switch o.plan.Path {
-	case "":
-		return command + " FILE... --cluster " + words.Quote(o.diff.Dir) + "   # if you use these starters"
-	case planfile.Name:
+	if plan.Path == planfile.Name {
 		return command
 	}
-	return command + " --plan " + words.Quote(o.plan.Path)
+	return command + " --plan " + words.Quote(plan.Path)
 }

@@ -38,6 +38,7 @@ func (a *app) importClusterCommand() *cobra.Command {
 			if err := a.importCluster(c.Context(), o); err != nil || o.DryRun {
 				return err
 			}
+			a.warnOfIgnored(c.Context(), filesOfCluster(clusterPath(o.Dir), nil)...)
 			a.console.Print(stepsAfterImport(clusterPath(o.Dir)))
 			return nil
 		},

@@ -94,7 +94,7 @@ func (a *app) initPlan(ctx context.Context, o initOptions) error {
 	case len(o.hosts) > 0:
 		return a.initFromNodes(ctx, dir, o)
 	case o.cluster != "":
-		return a.initFromCluster(dir, o)
+		return a.initFromCluster(ctx, dir, o)
 	}
 	return a.initExample(ctx, dir, o)
 }
@@ -110,6 +110,7 @@ func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOp
 	}
 
 	a.listWritten(dir, written)
+	a.warnOfIgnored(ctx, slices.Concat(pathsIn(o.dir, written), filesOfCluster(filepath.Join(o.dir, planfile.ClusterDir), nil))...)
 	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it",
 		"  firedrill test data-lost   # destroys etcd's data in containers, and tests the restore script")
 	return nil
@@ -136,47 +137,32 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 		a.console.WarnOnce("the runbooks take only a user and a port from --ssh-arg; put any other option into ~/.ssh/config before you run them on your nodes")
 	}
 	if err == nil {
-		err = a.initFromCluster(dir, o)
+		err = a.initFromCluster(ctx, dir, o)
 	}
 	return hint.Add(err, "the nodes' files were written, but no plan; when the problem is solved, continue with: %s", resume)
 }
 
-func (a *app) initFromCluster(dir *planfile.Directory, o initOptions) error {
+func (a *app) initFromCluster(ctx context.Context, dir *planfile.Directory, o initOptions) error {
 	job, err := a.supplyBackupJob(dir, o.cluster)
 	if err != nil {
 		return err
 	}
-	return job.mentionIn(a.writePlanOfCluster(dir, o, job), o.cluster)
+	return job.mentionIn(a.writePlanOfCluster(ctx, dir, o, job), o.cluster)
 }
 
-func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job suppliedJob) error {
-	draft, warnings, err := a.draftPlan(o.cluster)
+func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o initOptions, job suppliedJob) error {
+	draft, warnings, err := a.draftForCluster(dir, o.cluster)
 	if err != nil {
 		return err
 	}
 	if job.warning != "" {
 		warnings = append(warnings, job.warning)
 	}
-	refusals, err := a.omitRefused(&draft)
-	if err != nil {
-		return err
-	}
-	warnings = append(warnings, refusals...)
-
 	isImported := len(o.hosts) > 0 // the import has listed these lines
 	if warning := secretsWarning(o.cluster, a.cache); warning != "" && !isImported {
 		warnings = append(warnings, warning)
 	}
 
-	hasRealServers := !slices.Contains(builtInClusters, o.cluster)
-	if hasRealServers {
-		if draft.Cluster, err = dir.PathToCluster(o.cluster); err != nil {
-			return err
-		}
-	}
-	if err := a.describeBackups(&draft, o.cluster); err != nil {
-		return err
-	}
 	written, err := dir.Write(draft)
 	if err != nil {
 		return err
@@ -186,6 +172,7 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
 	}
+	a.warnOfIgnored(ctx, slices.Concat(pathsIn(o.dir, written), filesOfCluster(o.cluster, a.cache))...)
 	var uncovered []string
 	for _, omitted := range draft.Omitted {
 		uncovered = append(uncovered, omitted.Disaster)
@@ -195,12 +182,13 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 	}
 
 	if draft.StarterJob != nil {
-		a.sayHowToInstall(draft, job)
+		a.console.Say("%s", howToInstall(draft, job))
 		if note := draft.StarterJob.UnsavedKeys; note != "" {
 			a.console.Say("%s", note)
 		}
 	}
 
+	hasRealServers := !slices.Contains(builtInClusters, o.cluster)
 	if hasRealServers && len(draft.Runbooks) > 0 {
 		a.recommendCheck(filepath.Join(o.dir, draft.Runbooks[0].Path()))
 	}
@@ -211,6 +199,24 @@ func (a *app) writePlanOfCluster(dir *planfile.Directory, o initOptions, job sup
 	}
 	a.sayNext(o.dir, advice, testPlanCommand)
 	return nil
+}
+
+// draftForCluster returns the whole plan for a cluster, to be written into a directory.
+func (a *app) draftForCluster(dir *planfile.Directory, cluster string) (draft planfile.Draft, warnings []string, err error) {
+	if draft, warnings, err = a.draftPlan(cluster); err != nil {
+		return draft, nil, err
+	}
+	refusals, err := a.omitRefused(&draft)
+	if err != nil {
+		return draft, nil, err
+	}
+	if !slices.Contains(builtInClusters, cluster) {
+		if draft.Cluster, err = dir.PathToCluster(cluster); err != nil {
+			return draft, nil, err
+		}
+	}
+	err = a.describeBackups(&draft, cluster)
+	return draft, append(warnings, refusals...), err
 }
 
 // recommendCheck prints the command with which a starter runbook checks the user's servers.
@@ -224,7 +230,7 @@ func (a *app) recommendCheck(script string) {
 
 // listWritten lists the new files, and says what the workflow still needs.
 func (a *app) listWritten(dir *planfile.Directory, names []string) {
-	a.console.Say("wrote:\n  %s", strings.Join(names, "\n  "))
+	a.console.Say("wrote:\n  %s", strings.Join(planfile.WithLibraryAsOne(names), "\n  "))
 	a.console.Say("the workflow builds firedrill from source, because there is no public release or repository:\n" +
 		"  push a copy of the source to GitHub, and set the variable FIREDRILL_REPOSITORY, as described at the top of the workflow")
 	if !dir.InRepository {

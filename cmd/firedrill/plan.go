@@ -65,7 +65,11 @@ func (a *app) nearbyPlan(file string) planfile.Plan {
 }
 
 func (a *app) parsePlan(file string) (planfile.Plan, error) {
-	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}.Read()
+	return a.planReader(file).Read()
+}
+
+func (a *app) planReader(file string) planfile.Reader {
+	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}
 }
 
 // applyPlan sets the flags of a command from the keys of a plan. The plan overrides the configuration file, but not the

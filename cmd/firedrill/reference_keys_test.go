@@ -43,7 +43,7 @@ var keyMeanings = map[string]string{
 	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
 		"A longer outage is inconclusive if a delay of the machine can explain it.",
 	"salt":           "a random text that keeps the checksums in results from revealing committed passwords",
-	"max-result-age": "how long a pass counts for [`status`](../02-plan.md#read-the-status) (default: 35d)",
+	"max-result-age": "how long a pass counts for [`status`](../02-plan.md#read-the-status) (default: 35d). Under `rehearse`, it applies only to rehearsals.",
 
 	"sweep.sizes":   "database sizes to measure, such as `[256MiB, 1GiB, 4GiB]`",
 	"sweep.members": "cluster sizes to measure, such as `[1, 3, 5]` (default: set by the cluster, or 3)",

@@ -131,6 +131,7 @@ func rehearsalSettings(plan planfile.Plan) planfile.Settings {
 		}
 	}
 	maps.Copy(settings, plan.Rehearse)
+	delete(settings, planfile.MaxResultAge) // only status reads it
 	return settings
 }
 

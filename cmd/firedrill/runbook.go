@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -51,7 +52,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 		Example:           runbookExample,
 		Args:              usage.Args(1, 2, "requires a disaster or scenario, and optionally a file"),
 		ValidArgsFunction: a.completeNames,
-		RunE: func(_ *cobra.Command, args []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
 			sc, err := a.named(args[0])
 			if err != nil {
 				return err
@@ -61,7 +62,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 			}
 			file := cmp.Or(args[1:]...)
 			if sc.NeedsRecovery {
-				return a.newStarterRunbook(sc.Name, cluster, file)
+				return a.newStarterRunbook(c.Context(), sc.Name, cluster, file)
 			}
 
 			if cluster != "" {
@@ -72,7 +73,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.outputRunbook(file, text)
+			return a.outputRunbook(c.Context(), file, text)
 		},
 	}
 	c.Flags().StringVar(&cluster, "cluster", "", "write a disaster's runbook for this `cluster`: a directory, systemd, kubeadm or docker")
@@ -81,7 +82,7 @@ func (a *app) newRunbookCommand() *cobra.Command {
 }
 
 // newStarterRunbook writes the starter runbook of a disaster, and prints the command that tests it.
-func (a *app) newStarterRunbook(disaster, cluster, file string) error {
+func (a *app) newStarterRunbook(ctx context.Context, disaster, cluster, file string) error {
 	if cluster == "" && slices.Contains(starter.Disasters, disaster) {
 		err := fmt.Errorf("a runbook for %s requires --cluster, because the script contains your host names and paths", disaster)
 		return hint.Add(err, "add --cluster DIR, with a directory from `firedrill cluster import`; or try --cluster systemd")
@@ -94,7 +95,7 @@ func (a *app) newStarterRunbook(disaster, cluster, file string) error {
 	if err != nil {
 		return err
 	}
-	if err := a.outputRunbook(file, runbook.Script); err != nil {
+	if err := a.outputRunbook(ctx, file, runbook.Script); err != nil {
 		return err
 	}
 
@@ -139,12 +140,16 @@ func commandToTest(draft planfile.Draft, runbook planfile.Runbook, file string) 
 }
 
 // outputRunbook writes a runbook to a new file, or prints it if file is "".
-func (a *app) outputRunbook(file, text string) error {
-	if file != "" {
-		return writeRunbook(file, text)
+func (a *app) outputRunbook(ctx context.Context, file, text string) error {
+	if file == "" {
+		_, err := io.WriteString(a.console.Out, text)
+		return err
 	}
-	_, err := io.WriteString(a.console.Out, text)
-	return err
+	if err := writeRunbook(file, text); err != nil {
+		return err
+	}
+	a.warnOfIgnored(ctx, file)
+	return nil
 }
 
 // writeRunbook writes a new file.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/repository"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
@@ -111,11 +113,14 @@ func (a *app) salterFor(ctx context.Context, plan planfile.Plan, s sources) salt
 
 // whyPrivate says why a plan's salt cannot protect a secret in the plan or in these files. It returns "" if it can.
 func whyPrivate(ctx context.Context, plan planfile.Plan, files []string) string {
-	switch {
-	case plan.Salt().IsWeak():
+	if plan.Salt().IsWeak() {
 		return "the plan has no `salt` of 16 or more random letters"
-	case !salts.AreCommitted(ctx, plan.Path, files):
-		return "not all of them are committed"
+	}
+	switch err := salts.CheckCommitted(ctx, plan.Path, files); {
+	case errors.Is(err, repository.ErrNoGit):
+		return "git is missing, which would show that they are committed; in a container, keep the salt as `firedrill help mac` does"
+	case err != nil:
+		return err.Error()
 	}
 	return ""
 }

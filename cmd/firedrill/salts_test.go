@@ -47,15 +47,15 @@ func newSecretApp(t *testing.T, salt, file string) (s *statusApp, setPassword fu
 	}
 }
 
-func (s *statusApp) git(args ...string) {
-	s.t.Helper()
+func (p *planApp) git(args ...string) {
+	p.t.Helper()
 	if _, err := exec.LookPath("git"); err != nil {
-		s.t.Skip("git is not installed")
+		p.t.Skip("git is not installed")
 	}
-	c := exec.CommandContext(s.t.Context(), "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
+	c := exec.CommandContext(p.t.Context(), "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}
 	if out, err := c.CombinedOutput(); err != nil {
-		s.t.Fatalf("git %s: %v\n%s", args, err, out)
+		p.t.Fatalf("git %s: %v\n%s", args, err, out)
 	}
 }
 

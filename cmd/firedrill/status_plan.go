@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -47,6 +49,13 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		if err != nil {
 			return nil, err
 		}
+		if reason := whyUnwritten(r); reason != "" {
+			p.Unwritten = append(p.Unwritten, status.Unwritten{Disaster: d.Name, Runbook: r.options.runbook.path, Reason: reason})
+			if p.Measured == d.Name {
+				p.Measured = ""
+			}
+			continue
+		}
 		if err := a.addPlannedDrills(p, plan, r, cluster); err != nil {
 			return nil, withPlanLocation(&d, err)
 		}
@@ -62,6 +71,19 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		return nil, err
 	}
 	return p, nil
+}
+
+// whyUnwritten returns why init could not write a runbook that is missing, or "". Any other missing runbook is a mistake in the plan.
+func whyUnwritten(r request) string {
+	if exists(r.options.runbook.path) || !slices.Contains(starter.Disasters, r.scenario.Name) {
+		return ""
+	}
+	_, err := starter.For(r.options.drill, r.scenario.Name)
+	if !errors.Is(err, starter.ErrNoFit) {
+		return ""
+	}
+	reason, _ := hint.Cut(err.Error())
+	return reason
 }
 
 // locationOf returns a top-level key as results store it: without credentials.
@@ -95,6 +117,7 @@ func setObjectives(p *status.Plan, plan planfile.Plan) error {
 		parse(plan.Top, "rpo", &p.RPO),
 		parse(plan.Policy, "interval", &p.Interval),
 		parse(plan.Top, planfile.MaxResultAge, &p.MaxResultAge),
+		parse(plan.Rehearse, planfile.MaxResultAge, &p.MaxRehearsalAge),
 	)
 }
 

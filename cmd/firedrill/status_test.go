@@ -238,7 +238,8 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 
 func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 	s := newStatusApp(t)
-	s.edit("backups: sample-backup.db", "rehearse: {min-keys: 100}\nbackups: 'rclone::sftp,host=backup.invalid:/srv/x.db'")
+	s.edit("backups: sample-backup.db", "backups: 'rclone::sftp,host=backup.invalid:/srv/x.db'")
+	s.edit("\nrehearse:", "\nrehearse:\n  min-keys: 100")
 	s.edit("sizes: [32MiB]", "")
 	s.call("test", exitHeld)
 	keys := int64(50)

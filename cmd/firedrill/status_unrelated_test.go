@@ -27,6 +27,7 @@ func TestReadyAfterEditsThatAffectNoResult(t *testing.T) {
 	s.call("policy", exitHeld)
 
 	for _, edit := range []struct{ file, text string }{
+		{"runbooks/.gitignore", "!/lib/\n"},
 		{"runbooks/postgres.md", "Run `pg_restore`.\n"},
 		{"runbooks/contacts.md", "Call the second line.\n"},
 		{"runbooks/docs/network.png", "\x89PNG\x00"},

@@ -14,7 +14,7 @@ import (
 )
 
 var errSystem = hint.Add(errors.New("the hosts must run this firedrill binary, but it was built for "+runtime.GOOS+", not Linux"),
-	"run firedrill on Linux, for example in a virtual machine")
+	"run firedrill in a container, with the `docker run` line of `firedrill help mac`")
 
 // ErrChosen means that the selected container engine cannot be used. It is never returned on this platform.
 var ErrChosen = errors.New("the chosen Docker engine cannot be used")

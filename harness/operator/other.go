@@ -11,7 +11,7 @@ import (
 )
 
 var errSystem = hint.Add(errors.New("runbooks require Linux, so that firedrill can stop all their processes, but this system is "+runtime.GOOS),
-	"use a Linux machine or virtual machine")
+	"run firedrill in a container, with the `docker run` line of `firedrill help mac`")
 
 func supported() error { return errSystem }
 

@@ -12,7 +12,7 @@ import (
 )
 
 var errSystem = hint.Add(errors.New("the process runtime requires Linux, but this system is "+goruntime.GOOS),
-	"use a Linux machine or virtual machine")
+	"run firedrill in a container, with the `docker run` line of `firedrill help mac`")
 
 // Options are the settings of a runtime.
 type Options struct {

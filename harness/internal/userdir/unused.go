@@ -9,12 +9,12 @@ import (
 
 var (
 	documentName = lazyregexp.New(`(?i)\.(md|mdx|markdown|rst|adoc|txt|pdf|docx?|odt|xlsx|pptx|png|jpe?g|gif|svg|webp|drawio)$|` +
-		`(^|/)(README|LICEN[CS]E|NOTICE|CHANGELOG|CODEOWNERS|TODO)$`)
+		`(^|/)(README|LICEN[CS]E|NOTICE|CHANGELOG|CODEOWNERS|TODO|\.gitignore)$`)
 	// spareSuffix matches what `firedrill runbook update` appends to the name of a previous or a proposed version of a file.
 	spareSuffix = lazyregexp.New(`\.(old|new)(\.\d+)?$`)
 )
 
-// IsDocument reports whether a file has the name of a text or a picture for people.
+// IsDocument reports whether a file has the name of a text or a picture for people, or of a list for Git.
 func IsDocument(name string) bool { return documentName.MatchString(name) }
 
 // OriginalOf returns FILE for a name such as FILE.old, or "" if there is no such file. It need not be part of the copy.

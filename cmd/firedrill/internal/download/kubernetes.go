@@ -43,7 +43,8 @@ func (r Release) Validate() error {
 		}
 	}
 	if runtime.GOOS != "linux" {
-		return hint.Add(fmt.Errorf("--kubernetes-version: Kubernetes publishes no server binaries for %s", runtime.GOOS), "pass your own build with --kubernetes-bin")
+		return hint.Add(fmt.Errorf("--kubernetes-version: Kubernetes publishes no server binaries for %s", runtime.GOOS),
+			"run firedrill in a container, with the `docker run` line of `firedrill help mac`")
 	}
 	return nil
 }

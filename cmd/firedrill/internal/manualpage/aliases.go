@@ -13,6 +13,7 @@ type address struct{ page, anchor string }
 var aliases = map[string]address{
 	"add-complications":            {"choose-a-disaster", "add-complications"},
 	"add-missing-programs":         {"your-runbooks", "add-missing-programs"},
+	"alerts":                       {"plan", "get-an-alert-when-ready-ends"},
 	"backup-choice":                {"backup-details", "how-a-rehearsal-chooses-its-backup"},
 	"backup-formats":               {"backup-details", "backup-formats"},
 	"backup-jobs":                  {"backup-details", "backup-jobs"},
@@ -32,6 +33,7 @@ var aliases = map[string]address{
 	"install-the-backup-job":       {"your-backups", "install-the-backup-job"},
 	"interrupt-a-recovery":         {"choose-a-disaster", "interrupt-a-recovery"},
 	"lacks":                        {"runbooks", "missing-dependencies"},
+	"mac":                          {"start", "in-a-container-and-on-a-mac"},
 	"markdown-pages":               {"runbooks", "markdown-runbooks"},
 	"overview":                     {"start", "how-a-drill-works"},
 	"packages":                     {"start", "packages"},

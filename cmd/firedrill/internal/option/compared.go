@@ -18,7 +18,7 @@ var exemptions = []struct {
 	{Test, "rto within strict accept-hazard", evaluated},
 	{Policy, "rto rpo interval sizes", evaluated},
 	{Policy, "name repeat time-scale", "they change how a sweep is run, but not the restore that it measures"},
-	{Rehearse, "max-age max-restore-time min-keys expect-member expect-key skip-hash-check members etcd-version", evaluated},
+	{Rehearse, "max-result-age max-age max-restore-time min-keys expect-member expect-key skip-hash-check members etcd-version", evaluated},
 	{Rehearse, "age-identity", "each user keeps the key at their own path, and a wrong key fails the rehearsal"},
 	{Rehearse, "no-keys", "it only shortens the report"},
 }

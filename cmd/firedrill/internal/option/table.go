@@ -44,7 +44,7 @@ var table = []Option{
 	{Name: "within", Commands: Run | Test | GameDay | Policy, Usual: GameDay, Plan: anywhere | PolicySection, SkipsPlan: GameDay | Policy, Policy: "sweep.within", Traits: Limit | OfTeam},
 	{Name: "rto", Commands: Run | Test | GameDay | Policy, Gained: Run | Test | GameDay, Usual: Policy, Plan: anywhere, Policy: "policy.targets.rto", Traits: Objective | Limit | OfTeam | OfSweep},
 	{Name: "rpo", Commands: Policy, Usual: Policy, Plan: Top, Policy: "policy.targets.rpo", Traits: Objective},
-	{Name: "max-result-age", Plan: Top},
+	{Name: "max-result-age", Plan: Top | RehearseSection},
 	{Name: "salt", Plan: Top},
 	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam | Supplement},
 	{Name: "accept-hazard", Commands: Run | Test | GameDay, Plan: anywhere, Traits: Limit | AddsUp | TypedOnly | MayBeEmpty | OfTeam},

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/repository"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
@@ -30,13 +31,21 @@ type Directory struct {
 
 // NewDirectory checks that a directory has no plan or schema yet. It writes nothing.
 func NewDirectory(dir string, schema []byte) (*Directory, error) {
+	d, err := OpenDirectory(dir, schema)
+	if err != nil {
+		return nil, err
+	}
+	return d, d.CheckAbsent(Name, schemaFile)
+}
+
+// OpenDirectory returns the directory of a plan that may exist.
+func OpenDirectory(dir string, schema []byte) (*Directory, error) {
 	realDir, err := realPath(dir)
 	if err != nil {
 		return nil, err
 	}
-	root, inRepository := repositoryRoot(realDir)
-	d := &Directory{InRepository: inRepository, path: realDir, root: root, schema: schema}
-	return d, d.CheckAbsent(Name, schemaFile)
+	root, inRepository := repository.Root(realDir)
+	return &Directory{InRepository: inRepository, path: realDir, root: root, schema: schema}, nil
 }
 
 // CheckWorkflow returns an error if another workflow is in the way of a plan with this path to its cluster.
@@ -125,12 +134,18 @@ func (d *Directory) Write(draft Draft) (names []string, err error) {
 			return nil, err
 		}
 	}
-	return withLibraryAsOne(names), nil
+	protected, err := ProtectLibrary(filepath.Join(d.path, RunbookDir))
+	if protected != "" {
+		names = append(names, filepath.Join(RunbookDir, ignoreFile))
+		slices.Sort(names)
+	}
+	return names, err
 }
 
-// withLibraryAsOne replaces the files of the runbooks' library by their directory, in a sorted list.
-func withLibraryAsOne(names []string) []string {
-	const library = runbookDir + "/lib/"
+// WithLibraryAsOne replaces the files of the runbooks' library by their directory, in a copy of a sorted list.
+func WithLibraryAsOne(names []string) []string {
+	names = slices.Clone(names)
+	const library = RunbookDir + "/lib/"
 	for i, name := range names {
 		if strings.HasPrefix(name, library) {
 			names[i] = library

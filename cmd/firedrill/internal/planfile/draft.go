@@ -20,8 +20,8 @@ var example embed.FS
 // leaseHazard is accepted at the top of each new plan, because no runbook can avoid it.
 const leaseHazard = "lease-terms-kept"
 
-// runbookDir is the directory next to a new plan into which its runbooks are written.
-const runbookDir = "runbooks"
+// RunbookDir is the directory next to a new plan into which its runbooks are written.
+const RunbookDir = "runbooks"
 
 // Draft is the content of a new plan.
 type Draft struct {
@@ -85,7 +85,7 @@ func (d Draft) HostsStayAway(r Runbook) bool {
 }
 
 // Path returns the path of the script from the plan's directory.
-func (r Runbook) Path() string { return path.Join(runbookDir, r.File) }
+func (r Runbook) Path() string { return path.Join(RunbookDir, r.File) }
 
 // files returns the plan and its runbooks, by their paths from the plan's directory.
 func (d Draft) files() (map[string][]byte, error) {
@@ -120,7 +120,7 @@ func (d Draft) RunbookFiles() map[string][]byte {
 		isShared := path.Ext(name) != ".sh"
 		hasScripts := len(d.Runbooks) > 0 || d.StarterJob != nil
 		if d.HasScript(name) || name == Installer || (isShared && hasScripts) {
-			files[path.Join(runbookDir, name)] = []byte(text)
+			files[path.Join(RunbookDir, name)] = []byte(text)
 		}
 	}
 	return files

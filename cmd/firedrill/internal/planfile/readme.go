@@ -2,14 +2,15 @@ package planfile
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"text/template"
 )
 
 // The files for people next to the runbooks, by their paths from the plan's directory.
 const (
-	readmeFile     = runbookDir + "/README.md"
-	BackupSettings = runbookDir + "/backup.conf"
+	readmeFile     = RunbookDir + "/README.md"
+	BackupSettings = RunbookDir + "/backup.conf"
 )
 
 // Installer is the script among the starter files that installs the backup job.
@@ -24,7 +25,7 @@ type StarterJob struct {
 
 // CheckBackupFilesAbsent returns an error if a file is in the way of the starter job's settings or its installer.
 func (d *Directory) CheckBackupFilesAbsent() error {
-	return d.CheckAbsent(BackupSettings, runbookDir+"/"+Installer)
+	return d.CheckAbsent(BackupSettings, RunbookDir+"/"+Installer)
 }
 
 // HasScript reports whether the plan has the starter runbook with this file name.
@@ -34,7 +35,12 @@ func (d Draft) HasScript(file string) bool {
 
 // readme returns the page for the person on call. The plan must have a runbook.
 func (d Draft) readme() ([]byte, error) {
-	t, err := template.ParseFS(example, "example/README.md.tmpl")
+	page, err := d.render("example/README.md.tmpl")
+	return fmt.Appendf(page, "\n<!-- %s -->\n", stampFor(page)), err
+}
+
+func (d Draft) render(name string) ([]byte, error) {
+	t, err := template.ParseFS(example, name)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,9 @@
 package planfile
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 
 	"github.com/spf13/pflag"
 
@@ -24,7 +26,9 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 	top[MaxResultAge] = object{"type": "string", "pattern": durationPattern, "description": "how long a pass counts for firedrill status (default: 35d)"}
 	top[SaltKey] = object{"type": "string", "minLength": minSalt, "description": "a random text that keeps the checksums in results from revealing committed passwords"}
 	top[policyKey] = object{"type": "object", "properties": properties(flags.Policy, option.PolicySection), "additionalProperties": false}
-	top[rehearseKey] = object{"type": "object", "properties": properties(flags.Rehearse, option.RehearseSection), "additionalProperties": false}
+	rehearse := properties(flags.Rehearse, option.RehearseSection)
+	rehearse[MaxResultAge] = object{"type": "string", "pattern": durationPattern, "description": "how long a rehearsal counts for firedrill status (default: as other passes)"}
+	top[rehearseKey] = object{"type": "object", "properties": rehearse, "additionalProperties": false}
 
 	disaster := properties(flags.Run, option.Disaster)
 	disaster[Complication] = oneOrList(object{"enum": complications}, "run an additional drill with each of these complications")
@@ -46,7 +50,8 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 		"type": "object", "properties": top, "additionalProperties": false, "required": []string{disastersKey},
 		"definitions": object{"disaster": object{"type": "object", "properties": disaster, "additionalProperties": false, "required": []string{"runbook"}}},
 	}, "", "  ")
-	return append(text, '\n'), err
+	stamp := fmt.Sprintf("{\n  \"$comment\": %q,\n", stampFor(text))
+	return append(bytes.Replace(text, []byte("{\n"), []byte(stamp), 1), '\n'), err
 }
 
 // properties returns the schema of each key of a level that has a flag in flags, under its current and former names.

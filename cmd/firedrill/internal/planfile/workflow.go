@@ -2,6 +2,7 @@ package planfile
 
 import (
 	"bytes"
+	_ "embed" // for the workflow
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
+
+//go:embed example/github.yml
+var exampleWorkflow string
 
 // examplePaths matches the entries of the example's path filter.
 var examplePaths = lazyregexp.New(`(?m)(^      - ".*"\n)+`)
@@ -24,10 +28,7 @@ var escapePattern = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `+`, `\
 // GitHub reads workflows only at the root of a repository. The workflow of a subdirectory is named after it, so that a
 // repository can have several plans.
 func workflowFor(root, dir, cluster string) (name string, content []byte, err error) {
-	content, err = example.ReadFile("example/github.yml")
-	if err != nil {
-		return "", nil, err
-	}
+	content = []byte(exampleWorkflow)
 	subdirectory, err := filepath.Rel(root, dir)
 	if err != nil {
 		return "", nil, err
@@ -46,6 +47,7 @@ func workflowFor(root, dir, cluster string) (name string, content []byte, err er
 		paths = fmt.Appendf(paths, "      - %q\n", pattern)
 	}
 	content = bytes.Replace(content, examplePaths.Find(content), paths, 1)
+	content = fmt.Appendf(content, "\n# %s\n", stampFor(content))
 
 	name, err = filepath.Rel(dir, filepath.Join(root, workflow))
 	return name, content, err
@@ -56,7 +58,7 @@ func workflowFor(root, dir, cluster string) (name string, content []byte, err er
 func triggerPaths(dir, cluster, workflow string) []string {
 	patterns := []string{
 		escapePattern(filepath.Join(dir, Name)),
-		escapePattern(filepath.Join(dir, runbookDir)) + "/**",
+		escapePattern(filepath.Join(dir, RunbookDir)) + "/**",
 	}
 	// A pull request cannot change a built-in cluster, whose name has no slash, or a directory outside the repository.
 	if clusterDir := filepath.Join(dir, cluster); strings.Contains(cluster, "/") && filepath.IsLocal(clusterDir) {
@@ -68,18 +70,6 @@ func triggerPaths(dir, cluster, workflow string) []string {
 // setValue replaces the value of a key in YAML, and keeps the comments.
 func setValue(yaml []byte, key, old, value string) []byte {
 	return bytes.Replace(yaml, []byte(key+old), []byte(key+strconv.Quote(value)), 1)
-}
-
-// repositoryRoot returns the root of the Git repository that contains dir. Outside a repository it returns dir and false.
-func repositoryRoot(dir string) (root string, found bool) {
-	for root = dir; ; root = filepath.Dir(root) {
-		if _, err := os.Stat(filepath.Join(root, ".git")); err == nil { // .git is a file in worktrees and submodules
-			return root, true
-		}
-		if root == filepath.Dir(root) {
-			return dir, false
-		}
-	}
 }
 
 // realPath returns the absolute path of a directory that may not exist yet, without symbolic links.

@@ -2,67 +2,63 @@ package salts
 
 import (
 	"context"
-	"os/exec"
+	"errors"
 	"path/filepath"
 	"strings"
-	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/repository"
 )
 
-const gitTimeout = 30 * time.Second
+var errUncommitted = errors.New("not all of them are committed")
 
-// AreCommitted reports whether the last commit of a plan's repository has the plan and these files as they are now. It returns
-// false after any error.
+// CheckCommitted returns nil if the last commit of a plan's repository has the plan and these files as they are now. Its error
+// completes a sentence about them, and may be repository.ErrNoGit.
 //
 // It compares the bytes, because `git status` also accepts a file that a filter encrypts, or that is assumed to be unchanged.
-func AreCommitted(ctx context.Context, plan string, files []string) bool {
-	ctx, cancel := context.WithTimeout(ctx, gitTimeout)
-	defer cancel()
+func CheckCommitted(ctx context.Context, plan string, files []string) error {
+	err := compareWithCommit(ctx, append([]string{plan}, files...))
+	if err == nil || errors.Is(err, repository.ErrNoGit) {
+		return err
+	}
+	return errUncommitted // also without a repository, or without a commit
+}
 
-	paths, err := resolve(append([]string{plan}, files...))
-	if err != nil {
-		return false
+// compareWithCommit uses the repository of the first file.
+func compareWithCommit(ctx context.Context, files []string) error {
+	var paths []string
+	for _, file := range files {
+		path, err := repository.Resolve(file)
+		if err != nil {
+			return err
+		}
+		paths = append(paths, path)
 	}
 	dir := filepath.Dir(paths[0])
 	committed, err := committedObjects(ctx, dir)
 	if err != nil {
-		return false
+		return err
 	}
-	out, err := git(ctx, dir, strings.Join(paths, "\n"), "hash-object", "--no-filters", "--stdin-paths")
+	out, err := repository.Git(ctx, dir, strings.Join(paths, "\n"), "hash-object", "--no-filters", "--stdin-paths")
 	objects := strings.Fields(out)
 	if err != nil || len(objects) != len(paths) {
-		return false
+		return errUncommitted
 	}
 
 	for i, path := range paths {
 		if committed[path] != objects[i] {
-			return false
+			return errUncommitted
 		}
 	}
-	return true
-}
-
-// resolve returns absolute paths without links.
-func resolve(files []string) (paths []string, err error) {
-	for _, file := range files {
-		path, err := filepath.Abs(file)
-		if err != nil {
-			return nil, err
-		}
-		if path, err = filepath.EvalSymlinks(path); err != nil {
-			return nil, err
-		}
-		paths = append(paths, path)
-	}
-	return paths, nil
+	return nil
 }
 
 // committedObjects returns the object ID of each file in the last commit, by its absolute path.
 func committedObjects(ctx context.Context, dir string) (map[string]string, error) {
-	root, err := git(ctx, dir, "", "rev-parse", "--show-toplevel")
+	root, err := repository.Git(ctx, dir, "", "rev-parse", "--show-toplevel")
 	if err != nil {
 		return nil, err
 	}
-	tree, err := git(ctx, dir, "", "ls-tree", "-r", "-z", "--full-tree", "HEAD")
+	tree, err := repository.Git(ctx, dir, "", "ls-tree", "-r", "-z", "--full-tree", "HEAD")
 	if err != nil {
 		return nil, err
 	}
@@ -75,12 +71,4 @@ func committedObjects(ctx context.Context, dir string) (map[string]string, error
 		}
 	}
 	return objects, nil
-}
-
-func git(ctx context.Context, dir, input string, args ...string) (string, error) {
-	c := exec.CommandContext(ctx, "git", args...)
-	c.Dir = dir
-	c.Stdin = strings.NewReader(input)
-	out, err := c.Output()
-	return strings.TrimSuffix(string(out), "\n"), err
 }

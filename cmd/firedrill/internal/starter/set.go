@@ -13,6 +13,13 @@ type Outcome struct {
 	Problems []string // what is left for the user to do
 }
 
+// Renewal is a new text for a generated file that is no runbook.
+type Renewal = struct {
+	Path, Text   string
+	Conflict     string // why the file must stay, and get the text in a file next to it; "": it is replaced
+	MayHaveEdits bool   // the file needs a backup
+}
+
 // Review says how one of the user's runbooks relates to a cluster.
 type Review struct {
 	IsStarter     bool
@@ -24,6 +31,7 @@ type Review struct {
 type Set struct {
 	Files  map[string]string
 	Update func(paths []string) (Outcome, error)
+	Renew  func([]Renewal) (Outcome, error)
 	Review func(path string, haveChanged bool) Review
 }
 
@@ -41,6 +49,10 @@ func Load(o drill.Options) (Set, error) {
 		Files: set.Files(),
 		Update: func(paths []string) (Outcome, error) {
 			outcome, err := set.Update(paths)
+			return Outcome(outcome), err
+		},
+		Renew: func(renewals []Renewal) (Outcome, error) {
+			outcome, err := set.Renew(renewals)
 			return Outcome(outcome), err
 		},
 		Review: func(path string, haveChanged bool) Review { return Review(set.Review(path, haveChanged)) },

@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// nextCommand returns the most urgent command. The cluster comes before the drills, because its update outdates them.
+// nextCommand returns the most urgent command. The cluster and the runbooks come before the drills, because their update
+// outdates them.
 func (s *Status) nextCommand() string {
 	p := s.plan
 	switch {
@@ -19,14 +20,16 @@ func (s *Status) nextCommand() string {
 		return s.diffCommand()
 	case len(s.Obstacles) > 0: // once the nodes are fixed, this corrects cluster.yaml
 		return p.command("cluster diff --update")
+	case len(p.Outdated) > 0 && slices.ContainsFunc(s.Drills, Row.isOpen):
+		return p.command("runbook update")
 	case slices.ContainsFunc(s.Drills, Row.isOpen):
 		return s.testCommand()
 	case s.Rehearsal.isOpen(), s.RecoveryPoint.isOpen():
 		return s.backupCommand()
-	case s.RestoreTime.isOpen():
-		return p.command("policy")
 	case len(p.Outdated) > 0:
 		return p.command("runbook update")
+	case s.RestoreTime.isOpen():
+		return p.command("policy")
 	case p.IsImported && s.isDue(s.ClusterDiff):
 		return p.command("cluster diff")
 	case s.isDue(s.Rehearsal):
@@ -81,6 +84,8 @@ func (s *Status) testCommand() string {
 	switch {
 	case len(names) == 0:
 		return ""
+	case len(s.plan.Unwritten) > 0: // test would refuse the plan
+		return "firedrill help test-a-runbook"
 	case failed >= 0:
 		names = []string{s.Drills[failed].Name}
 	case len(names) == len(s.Drills):

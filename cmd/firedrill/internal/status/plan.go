@@ -25,6 +25,8 @@ type Plan struct {
 	Salts        salts.Known // compare stored checksums with those of this plan
 	MaxResultAge time.Duration
 
+	MaxRehearsalAge time.Duration // takes the place of MaxResultAge for the rehearsal
+
 	Cluster       Location
 	IsImported    bool     // the cluster is a copy of real nodes
 	HasStarterJob bool     // its backup job is not from the nodes, which may lack it
@@ -36,6 +38,7 @@ type Plan struct {
 	Limits         []Limits                     // of each of Drills
 	IsPrivate      []func(context.Context) bool // whether each of Drills needs the private salt; it searches the inputs
 	Obstacles      []Obstacle
+	Unwritten      []Unwritten
 	WithoutRunbook []string
 	Outdated       []Starter
 
@@ -74,6 +77,9 @@ type Rehearsal struct {
 
 // Obstacle is a known fact about the nodes that stops a runbook.
 type Obstacle struct{ Runbook, Problem string }
+
+// Unwritten is a planned runbook that the user has yet to write, because no starter fits the cluster.
+type Unwritten struct{ Disaster, Runbook, Reason string }
 
 // Starter is a generated runbook, with a disaster for which it can be generated again.
 type Starter struct {

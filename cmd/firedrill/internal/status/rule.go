@@ -78,11 +78,15 @@ const maxClockSkew = time.Hour
 
 // withExpiry applies the plan's maximum age to a pass. A failure does not expire.
 func (s *Status) withExpiry(row Row) Row {
+	limit := s.plan.MaxResultAge
+	if row.run != nil && row.run.Rehearsal != nil {
+		limit = cmp.Or(s.plan.MaxRehearsalAge, limit)
+	}
 	switch age := s.Time.Sub(row.Time); {
 	case row.State != Passed:
-	case age > s.plan.MaxResultAge:
+	case age > limit:
 		row.State = Expired
-		row.Detail = "results count for " + exactly(s.plan.MaxResultAge)
+		row.Detail = "results count for " + exactly(limit)
 	case age < -maxClockSkew: // it would hide every newer failure
 		row.State = Inconclusive
 		row.Detail = "its date is in the future; check the clocks"

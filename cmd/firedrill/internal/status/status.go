@@ -107,6 +107,10 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 		s.Drills = append(s.Drills, s.drillRow(planned, drills[i].decision, gaps))
 	}
 	s.addSkippedDrills()
+	for _, u := range plan.Unwritten {
+		detail := fmt.Sprintf("write %s, because no starter runbook fits: %s", u.Runbook, u.Reason)
+		s.Drills = append(s.Drills, Row{Name: u.Disaster, State: NeverRun, Detail: detail, Disaster: u.Disaster, Runbook: u.Runbook})
+	}
 	for _, o := range plan.Obstacles {
 		s.Obstacles = append(s.Obstacles, Row{Name: o.Runbook, State: Failed, Detail: o.Problem, Runbook: o.Runbook})
 	}

@@ -25,7 +25,7 @@ func (set *Set) CheckNeedsBackupJob() error {
 	case clusterimport.MayHaveJob(c):
 		return fmt.Errorf("the nodes seem to have one; to test it, set `backup-job` in %s", path.Join(c.Name, "cluster.yaml"))
 	case c.NamesBackups():
-		return errors.New("`backup` in cluster.yaml names your own backups; if you have none, remove that key and the new files, and run init again")
+		return errors.New("`backup` in cluster.yaml names your own backups; if you have none, remove that key, and follow `firedrill runbook update`")
 	}
 	return nil
 }

@@ -37,7 +37,8 @@ type write struct {
 }
 
 // Update brings the starter runbooks among some files, and in some directories, up to date. An edit either stays in its file, or
-// gets a backup and a warning. After an error, the outcome has the changes that were made.
+// gets a backup and a warning. After an error, the outcome has the changes that were made. Without any starter runbook, the error
+// matches errors.ErrUnsupported.
 func (set *Set) Update(paths []string) (Outcome, error) {
 	u := &update{Set: set}
 	if err := u.plan(paths); err != nil {
@@ -53,7 +54,8 @@ func (u *update) plan(paths []string) error {
 		return err
 	}
 	if len(dirs) == 0 {
-		return hint.Add(fmt.Errorf("there is no starter runbook in %s", words.And(paths)), "`firedrill init` and `firedrill runbook new` write them")
+		err := unfitError{fmt.Errorf("there is no starter runbook in %s", words.And(paths))}
+		return hint.Add(err, "`firedrill init` and `firedrill runbook new` write them")
 	}
 	if u.shared == nil {
 		return u.refusals[dirs[0].scripts()[0].stamp.name]

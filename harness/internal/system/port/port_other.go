@@ -12,5 +12,5 @@ type Port struct {
 
 // Reserve returns an error, because reserving a port requires Linux.
 func Reserve() (*Port, error) {
-	return nil, errors.New("reserve a port on 127.0.0.1: only supported on Linux")
+	return nil, errors.New("reserve a port on 127.0.0.1: only supported on Linux; see `firedrill help mac`")
 }
