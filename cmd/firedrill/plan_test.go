@@ -195,7 +195,7 @@ func TestPlanWinsOnlyOverTheConfigurationFile(t *testing.T) {
 	p.call("policy --dry-run --rto 7m", exitHeld, "targets.rto 7m targets.rpo 25h", "sizes 32")
 
 	p.edit("sample-backup.db", "s3://bucket/etcd/")
-	p.edit("\nrehearse:", "\nrehearse:\n  expect-key: /plan\n  max-age: 2d\n  members: 1")
+	p.edit("max-result-age: 8d", "expect-key: /plan\n  max-age: 2d\n  members: 1")
 	t.Chdir("out")
 	t.Setenv("FIREDRILL_CONFIG", "../config.yaml")
 	p.call("rehearse --plan ../firedrill.yaml", exitHeld)

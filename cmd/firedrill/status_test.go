@@ -239,7 +239,7 @@ func TestStatusIgnoresTheNeighboursOfAStarter(t *testing.T) {
 func TestStatusKeepsAFailedRehearsal(t *testing.T) {
 	s := newStatusApp(t)
 	s.edit("backups: sample-backup.db", "backups: 'rclone::sftp,host=backup.invalid:/srv/x.db'")
-	s.edit("\nrehearse:", "\nrehearse:\n  min-keys: 100")
+	s.edit("max-result-age: 8d", "min-keys: 100")
 	s.edit("sizes: [32MiB]", "")
 	s.call("test", exitHeld)
 	keys := int64(50)
