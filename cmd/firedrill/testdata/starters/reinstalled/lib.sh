@@ -23,7 +23,7 @@ reinstall() {
 }
 
 # start_package HOSTS DATA_DIR starts an etcd with its defaults, as Debian's package does.
-start_package() { at "$1" "echo ETCD_DATA_DIR=$2 >/etc/default/etcd; systemctl reset-failed etcd; systemctl enable --quiet --now etcd"; }
+start_package() { at "$1" "echo ETCD_DATA_DIR=$2 >/etc/default/etcd; systemctl enable --quiet --now etcd"; }
 
 is_untouched() { at "$1" '! ls -d /etc/etcd /var/lib/etcd/proxy /run/etcd-recovery-* 2>/dev/null | grep .' || fail "$1 has got files"; }
 
