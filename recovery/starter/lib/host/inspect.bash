@@ -19,6 +19,9 @@ inspect_host() {
     ! runs_default_etcd || is_default_etcd=yes
     probe
     [[ $state != empty ]] || note "etcd runs without your settings, as after the installation of a package"
+    if [[ $state == unknown && $lacks && $has_archives ]]; then
+        problem "the etcd that runs here may have data, so the host is not empty. If it is not a member, stop it: a recovery can then use the archive."
+    fi
     check_data_files
     report_other_data
     [[ $supervisor == kubelet && ! -f $manifest ]] || check_tools # the manifest names their image

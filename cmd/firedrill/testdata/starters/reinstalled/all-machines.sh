@@ -10,6 +10,12 @@ reinstall "$all"
 start_package "$all" /var/lib/etcd
 stop m3
 
+# An etcd with data is not stopped.
+at m1 'etcdctl put a 1'
+run 1 restore.sh "$older"
+says 'm1: the etcd that runs here may have data.* stop it'
+lose m1
+
 answers='yes yes' run 1 restore.sh "$older"
 says "$(newest m3) is a later backup" 'Type older'
 answers='yes yes' run 0 restore.sh "m1:$(newest m1)"
