@@ -58,14 +58,20 @@ directory_of() { if [[ $1 == */* ]]; then echo "${1%/*}/"; else echo ./; fi; }
 # choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first. It fails without one.
 # Later files may not fit the snapshot, as after a change of Kubernetes' encryption key. It prefers those of the same cluster ID.
 choose_archive() {
-    local named=${2##*/} directory candidate candidates='' chosen='' hour=etcd-YYYYMMDDTHH
+    local named=${2##*/} directory candidate candidates='' chosen='' next='' hour=etcd-YYYYMMDDTHH
     archive=$2
     [[ -z $(archives_of "$1" <<<"$named") ]] || return 0
 
     directory=$(directory_of "$2")
     list_directory "$directory"
-    ! parse_archive_name "$named" || candidates=$(all_names "$directory" | archives_of "$1" "$archive_cluster")
+    if parse_archive_name "$named"; then
+        candidates=$(all_names "$directory" | archives_of "$1" "$archive_cluster")
+        for candidate in $(all_names "$directory" | archives_of "$archive_host" "$archive_cluster"); do
+            [[ $next || ! $candidate > $named ]] || next=${candidate%%Z-*}
+        done
+    fi
     for candidate in ${candidates:-$(all_names "$directory" | archives_of "$1")}; do
+        [[ -z $chosen || -z $next || ${candidate%%Z-*} < $next ]] || break # the next round of backups has begun
         [[ $chosen && ${candidate:0:${#hour}} > ${named:0:${#hour}} ]] || chosen=$candidate
     done
     [[ $chosen ]] || return

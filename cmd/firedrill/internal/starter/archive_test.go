@@ -27,7 +27,9 @@ func TestAnEmptyHostGetsTheFilesOfTheSameCluster(t *testing.T) {
 	expectCalls(t, generate(t, "systemd", "data-lost"), storedArchives, map[string]string{
 		"saved 2 a1 m2; saved 3 b1 m2" + choose: "store/etcd-20300102T000000Z-0+a1-m2.tar.age\n$",
 		"saved 3 '' m2" + choose:                "^WARNING: .* different cluster .*store/etcd-20300103T000000Z-m2.tar.age\n$",
-		"saved 3 a1 other-m2" + choose:          "has no etcd.*exit status 1",
+		"saved 3 a1 m2; touch store/etcd-20300103T000100Z-00000000000000a1-m{1,2}.tar.age" + choose: "T000000Z-0+a1-m2.tar.age\n$",
+
+		"saved 3 a1 other-m2" + choose: "has no etcd.*exit status 1",
 	})
 }
 
