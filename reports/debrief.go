@@ -58,9 +58,6 @@ func avoidableLoss(ev *harness.Evidence, findings []harness.Finding, loss *harne
 	if diagnosis.KeptQuorum(ev) {
 		return "A majority of the members survived the fault, and had every acknowledged write."
 	}
-	if ev.Deletion != nil {
-		return "Only the deleted keys were missing. Copying them from a backup into the running cluster would have kept all other writes."
-	}
 
 	for _, s := range ev.Survivors {
 		isSurvivor := ev.Victims != nil && s.Host == ev.Victims.Survivor

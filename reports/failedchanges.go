@@ -74,10 +74,11 @@ func firstFailedChange(ev *harness.Evidence, stop *Stop) *FailedChange {
 // failuresOf returns the failed changes of a manual recovery, in order. A command that failed repeatedly is listed with its
 // last attempt.
 func failuresOf(ev *harness.Evidence) (all []failure) {
-	for _, s := range lastingFailures(ev.Steps) {
-		if ev.GameDay != nil && s.Output.ExitCode == diagnosis.ExitNotFound { // an unknown word is not an attempt to change something
-			continue
-		}
+	steps := lastingFailures(ev.Steps)
+	if ev.GameDay != nil { // people also try things, and run checks that fail because of the disaster
+		steps = diagnosis.WithEffect(ev, steps)
+	}
+	for _, s := range steps {
 		all = append(all, failureOfStep(ev, s))
 	}
 	for _, l := range ev.FailedLines {

@@ -26,6 +26,7 @@ import (
 type typedDay struct {
 	name, disaster, flags string
 	unattended            bool // nobody plays
+	planned               bool // the cluster, the runbooks and the outage page are those that init writes
 	verdict               harness.Verdict
 	setbacks              []string // in order: the cause or else the kind, a colon, and a pattern for the command
 	says                  []string // patterns for the debrief
@@ -39,35 +40,34 @@ var typedDays = []typedDay{
 	{
 		name: "survivor-deleted", disaster: "quorum-lost", flags: "--victim m1,m3", verdict: harness.Held,
 		setbacks: []string{"last-copy-destroyed: rm -rf /var/lib/etcd", "permission-denied: .*snapshot restore"},
-		says:     []string{"The survivor m2 had newer data than the backup", `\d+ s, with \d+ exits of etcd on m1, m2, m3`, "chown"},
+		says:     []string{"The survivor m2 had newer data than the backup", `Caused \d+ exits of etcd on m1, m2, m3`, "chown"},
 	},
 	{
 		name: "hasty-replacement", disaster: "member-lost", verdict: harness.Held,
 		setbacks: []string{
-			"member-not-replaced: .*systemctl start", "command-failed: rm -r", "healthy-member-stopped: .*systemctl stop",
-			"dead-member-listed: .*member add", "peer-url-wrong: .*m3:2379", "joined-as-new: .*systemctl start",
+			"healthy-member-stopped: .*systemctl stop", "peer-url-wrong: .*m3:2379", "joined-as-new: .*systemctl start",
 		},
-		says: []string{"health check fails on m3", "Permission denied", "s of outage"},
+		says: []string{"health check fails on m3", "s of outage"},
 	},
 	{
 		name: "three-restores", disaster: "data-lost", verdict: harness.Violated,
 		setbacks: []string{
-			"command-failed: mkdir",
-			"restore-failed: .*snapshot restore", "rework: .*latest.db$", "separate-clusters: .*snapshot restore", "restored-apart: .*snapshot restore",
+			"rework: .*latest.db$", "separate-clusters: .*snapshot restore", "restored-apart: .*snapshot restore",
 			"start-waits-for-quorum: .*systemctl start", "two-clusters-served: ", "less-safe: .*chmod",
 		},
-		says: []string{"not empty", "mkdir: cannot create directory"},
 	},
 	{
 		name: "early-restart", disaster: "disk-full", flags: "--members 1 --rto 10s", verdict: harness.Violated,
-		setbacks: []string{
-			"backup-harmed: .*rm -f /var/backups", "disk-still-full: .*systemctl restart", "command-failed: .*snapshot save",
-			"backup-harmed: .*rm -f /var/backups",
-		},
+		setbacks: []string{"backup-harmed: .*rm -f /var/backups", "backup-harmed: .*rm -f /var/backups"},
 		says: []string{
-			"was started while its disk was still full", "ran for over a minute", "RTO: missed.*the limit is 10s",
-			"in /var/backups/etcd on m1: latest.db", `on the workstation: latest.db.*failed check \(backups-kept\)`,
+			"RTO: missed.*the limit is 10s",
+			"in /var/backups/etcd on m1: latest.db", `on the workstation: latest.db.*failed a check \(backups-kept\)`,
 		},
+	},
+	{
+		name: "older-archive", disaster: "data-lost", flags: "--rto 30m", planned: true, verdict: harness.Violated,
+		setbacks: []string{`wrong-backup: \./restore.sh .*tar.age`},
+		says:     []string{`Writes lost: \d`, `Lost [\d,]+ writes`},
 	},
 }
 
@@ -96,6 +96,10 @@ func (d typedDay) expect(report reports.Report) {
 		Expect(text).To(MatchRegexp(pattern))
 	}
 	Expect(text).NotTo(MatchRegexp(`\bann\b`), "the debrief names no person")
+	if d.planned {
+		Expect(report.Steps).To(ContainElement(And(HaveField("Command", HaveSuffix("README.md")), HaveField("ExitCode", 0))))
+		Expect(render.Style{Brief: true}.Summary(report)).NotTo(Or(ContainSubstring("--check"), ContainSubstring("systemctl")))
+	}
 	expectVerdict(report, d.verdict)
 	expectNoStrayPassword(report)
 	expectOwnHostNames(report)
@@ -134,7 +138,12 @@ func expectOwnHostNames(report reports.Report) {
 }
 
 func (d typedDay) play(ctx SpecContext, _ place) (report reports.Report) {
-	flags := append(strings.Fields(d.flags), "--rate", "40", "--cluster", "systemd", "--base-image", debian.BaseImage(GinkgoT()))
+	flags := append(strings.Fields(d.flags), "--rate", "40", "--base-image", debian.BaseImage(GinkgoT()))
+	if d.planned {
+		flags = append(flags, "--plan", newPlan(ctx))
+	} else {
+		flags = append(flags, "--cluster", "systemd")
+	}
 	day := openDoors(ctx, onContainers, d.disaster, time.Second, flags...)
 	if !d.unattended {
 		lines, err := os.ReadFile(filepath.Join("testdata", "gamedays", d.name+".txt"))
@@ -144,6 +153,20 @@ func (d typedDay) play(ctx SpecContext, _ place) (report reports.Report) {
 	Eventually(ctx, day.session).Should(gexec.Exit())
 	Expect(json.Unmarshal(day.out.Bytes(), &report)).To(Succeed(), "%s", day.told.Contents())
 	return report
+}
+
+// newPlan returns the path of a plan with the starter runbooks and the starter backup job.
+func newPlan(ctx SpecContext) string {
+	dir := GinkgoT().TempDir()
+	cluster := filepath.Join(dir, "cluster")
+	run := func(args ...string) {
+		output, err := commandOf(ctx, args...).CombinedOutput()
+		Expect(err).NotTo(HaveOccurred(), "%s", output)
+	}
+	run("cluster", "new", cluster)
+	Expect(os.WriteFile(filepath.Join(cluster, "cluster.yaml"), nil, 0o644)).To(Succeed()) // the sample names its own backups
+	run("init", dir, "--cluster", cluster)
+	return filepath.Join(dir, "firedrill.yaml")
 }
 
 // typeAfterAlarm opens a shell in a terminal, and types each line when bash asks for it.

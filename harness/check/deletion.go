@@ -88,7 +88,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 		restored, outcome := restoredInstead(ev, right)
 		result := violated(nil, "%s%s; %s", restored, problem, advice)
 		result.Outcome = outcome
-		return result
+		return withLoss(ev, result)
 	}
 
 	writes := NothingLost{}.Judge(ev)
@@ -104,7 +104,7 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 			writes.Detail = restored + "more writes are lost than necessary; " + advice
 		}
 	}
-	return writes
+	return withLoss(ev, writes)
 }
 
 // keysProblem describes what is wrong with the keys under the prefix. It returns "" if it finds no problem.

@@ -188,6 +188,19 @@ func (c *cut) describe(ev *harness.Evidence) harness.Result {
 	return harness.Result{Verdict: harness.Held, Detail: text, Loss: loss}
 }
 
+// withLoss adds the number of lost writes to a violation, if the data matches a recovery point that was not permitted, such as that
+// of an older backup.
+func withLoss(ev *harness.Evidence, r harness.Result) harness.Result {
+	if _, replaced := ev.At(harness.HistoryReplaced); !replaced || r.Verdict != harness.Violated || r.Loss != nil {
+		return r
+	}
+	found := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
+	if found.Verdict == harness.Held && found.Loss.Cut > 0 && found.Loss.LostWrites > 0 {
+		r.Loss = found.Loss
+	}
+	return r
+}
+
 // isManualRecovery reports whether a runbook or a team recovered the cluster, and not the scenario's own procedure.
 func isManualRecovery(ev *harness.Evidence) bool {
 	return slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" })
@@ -204,12 +217,12 @@ func (NothingLost) Claim() string { return "every acknowledged write is present 
 
 // Judge compares every key with its whole history.
 func (NothingLost) Judge(ev *harness.Evidence) harness.Result {
-	return judgeCut(ev, func(h *histories) interval {
+	return withLoss(ev, judgeCut(ev, func(h *histories) interval {
 		if !h.replaced {
 			return interval{math.MaxInt64, math.MaxInt64}
 		}
 		return interval{h.greatest, math.MaxInt64}
-	})
+	}))
 }
 
 // CutAtSurvivor holds when the data matches a recovery point that includes everything the survivor had. That is the greatest
@@ -248,7 +261,7 @@ func (c CutAtSurvivor) Judge(ev *harness.Evidence) harness.Result {
 	if _, ok := ev.At(harness.HistoryReplaced); !ok {
 		return notSeen("the procedure never started a new cluster from the data of %s", c.Host)
 	}
-	return judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} })
+	return withLoss(ev, judgeCut(ev, func(*histories) interval { return interval{had, math.MaxInt64} }))
 }
 
 // CutAtSnapshot holds when the recovered data exactly matches the newest backup that was there and verified when the procedure
@@ -298,7 +311,7 @@ func (c CutAtSnapshot) Judge(ev *harness.Evidence) harness.Result {
 			return before
 		}
 	}
-	return found
+	return withLoss(ev, found)
 }
 
 // cutAtNewest looks for a recovery point at the newest backup, with or without those that were taken in the disaster.

@@ -155,9 +155,9 @@ func foldedFacts(section sections.Section) []sections.Fact {
 	return slices.Concat(figures, section.Warnings, section.Facts)
 }
 
-// lowered returns a name with its first letter in lower case. "API outage" stays as it is.
+// lowered returns a name with its first letter in lower case. "API outage" and "RTO" stay as they are.
 func lowered(name string) string {
-	if strings.HasPrefix(name, "API") {
+	if strings.HasPrefix(name, "API") || strings.HasPrefix(name, "RTO") {
 		return name
 	}
 	_, first := utf8.DecodeRuneInString(name)

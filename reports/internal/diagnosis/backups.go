@@ -12,6 +12,7 @@ import (
 func wrongBackup(d *drill) *mistake {
 	l := lastOf(d.lines, restores)
 	backup, _ := restoredPaths(l)
+	l = cmp.Or(d.typedRestore(), l)
 	name := "The restored backup"
 	if backup != "" {
 		name += ", " + backup + ","
@@ -27,6 +28,26 @@ func wrongBackup(d *drill) *mistake {
 		return &mistake{name + " was taken after the deletion, so it lacks the keys too.", remedy, l}
 	}
 	return nil
+}
+
+// typedRestore returns the script with which a game day's team put the recovered data in place, or nil if it used none. The
+// script's own commands may hide the restore, and do not name the backup that the team chose.
+func (d *drill) typedRestore() *line {
+	restored := d.hosts(d.restored)
+	if d.GameDay == nil || restored == nil {
+		return nil
+	}
+	e := last(d.Effects, func(e harness.StepEffect) bool {
+		return e.Host == restored[0] && e.Object == harness.ObjectData && d.beginOf(e) <= d.restoredAt(e.Host) &&
+			(e.Change == harness.ChangeCreated || e.Change == harness.ChangeReplaced)
+	})
+	if e == nil {
+		return nil
+	}
+	at := d.beginOf(*e)
+	return lastOf(d.lines, func(l *line) bool {
+		return !l.step.Indirect && runsScript(l) && l.step.At <= at && at <= endOfStep(l.step)
+	})
 }
 
 const keepBackups = "Work on a copy, and leave the backups as they are."

@@ -123,7 +123,7 @@ func staleSource(d *drill) *mistake {
 	if restored == nil {
 		return nil
 	}
-	l := d.restoreFor(restored[0])
+	l := cmp.Or(d.typedRestore(), d.restoreFor(restored[0]))
 	switch source := lastOf(d.lines, takesData); {
 	case d.keptQuorum():
 		return &mistake{text: "The whole cluster was restored although it had a quorum, so the writes since the snapshot are lost.", line: l}

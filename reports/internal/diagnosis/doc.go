@@ -18,7 +18,7 @@
 //
 // # Setbacks
 //
-// A setback is listed even if the team corrected it, with its command and its cost. It gets the same cause as a runbook would, or
+// A setback is listed even if the team corrected it, with its command and its effect. It gets the same cause as a runbook would, or
 // else the observed error. It never names a command that began after it. The times of several setbacks can overlap. These
 // observations are setbacks:
 //
@@ -29,14 +29,13 @@
 //     stopping a second member.
 //   - etcd exited after a start, or never served. Example: a restore without `chown`, or with different tokens.
 //   - A change had to be undone or repeated. Example: removing the wrong member, or restoring the wrong backup.
-//   - A command that changes something failed, with some exceptions. Example: `member add` before `member remove`.
-//   - A command ran for a minute or more, and did not succeed. Example: `snapshot save` from a member that is down.
+//   - A command changed something, and then failed. Example: a script that stops halfway.
 //   - A goal was missed at the end. Example: a data directory left with mode 777.
 //
 // These exceptions apply:
 //
-//   - Only etcd's tools, `kubeadm`, file transfers, and starts and stops of services count as hung. Other programs may be waiting
-//     for a person.
+//   - A command that changed nothing is no setback, even if it failed. Neither is a start of etcd on a host whose files and members
+//     the team has not changed, unless that member then serves without its data.
 //   - A failure that the drill's containers could have caused is not a setback, even if it was a mistake, such as a forgotten
 //     `sudo`. This covers unknown commands (exit status 127), errors that suggest no internet access, such as
 //     `Temporary failure`, and `mount`, `umount`, `sysctl`, `modprobe`, `chattr`, `date`, `timedatectl`, `ip` and `tc`.

@@ -23,7 +23,7 @@ const (
 
 // Exit statuses of the shell.
 const (
-	ExitNotFound    = 127 // a typo, or a program that only the drill's hosts lack
+	exitNotFound    = 127 // a typo, or a program that only the drill's hosts lack
 	exitInterrupted = 130
 	exitSuspended   = 148
 )
@@ -51,29 +51,6 @@ func (d *drill) isScripted(s *harness.StepRecord) bool {
 	})
 }
 
-// onlyInspects reports whether a step is a script that attempted no repair, or is part of one. The exit status of such a script
-// reports the state of the cluster.
-func (d *drill) onlyInspects(s *harness.StepRecord) bool {
-	outermost := firstOf(d.lines, func(l *line) bool { return (l.step == s || encloses(l.step, s)) && runsScript(l) })
-	return outermost != nil && !d.attemptsRepair(outermost.step)
-}
-
-// attemptsRepair reports whether a script changed etcd's files or members, started or stopped etcd, or failed at such a command.
-func (d *drill) attemptsRepair(script *harness.StepRecord) bool {
-	return slices.ContainsFunc(d.teamSteps(), func(s *harness.StepRecord) bool {
-		if s != script && !encloses(script, s) {
-			return false
-		}
-		if l := d.failedCall(s); l != nil && (restores(l) || changesMembers(l) || starts(l) || stops(l)) {
-			return true
-		}
-		during := func(host string, at time.Duration) bool { return host == s.Host && s.At <= at && at <= endOfStep(s) }
-		return slices.ContainsFunc(d.Effects, func(e harness.StepEffect) bool { return e.Step == s.Number }) ||
-			slices.ContainsFunc(d.Exits, func(e harness.HostExit) bool { return e.Asked && during(e.Host, e.At) }) ||
-			slices.ContainsFunc(d.Starts, func(e harness.HostStart) bool { return e.EtcdStart != nil && !e.Unasked && during(e.Host, e.At) })
-	})
-}
-
 // runsScript matches a call of a script or a playbook. It excludes tmux and editors, during which people type unrelated
 // commands.
 func runsScript(l *line) bool {
@@ -90,15 +67,11 @@ func metLimitOfDrill(l *line) bool {
 	return needsKernel || offline.MatchString(printed(l.step))
 }
 
-// failedCommands returns a setback for each failed command that the known setbacks do not account for.
+// failedCommands returns a setback for each command that changed something and then failed, unless a known setback accounts for it.
 func (d *drill) failedCommands(known []Setback) (found []Setback) {
 	for _, step := range slices.Backward(d.teamSteps()) { // in reverse, so that a script is visited after its commands
-		if s := d.hangOf(step); s != nil {
-			found = append(found, *s)
-			continue
-		}
 		l := d.failedCall(step)
-		if l == nil || d.isScripted(step) || d.onlyInspects(step) || metLimitOfDrill(l) {
+		if l == nil || d.isScripted(step) || !d.changedSomething(step) || metLimitOfDrill(l) {
 			continue
 		}
 		accountsForIt := func(s Setback) bool {
@@ -134,7 +107,7 @@ func (d *drill) failedCall(step *harness.StepRecord) *line {
 	}
 
 	switch {
-	case step.Outcome != harness.StepFailed, code == ExitNotFound:
+	case step.Outcome != harness.StepFailed, code == exitNotFound:
 		return nil
 	case code == exitInterrupted, code == exitSuspended, code == exitOfTimeout:
 		return lastOf(calls, starts)

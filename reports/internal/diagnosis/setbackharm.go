@@ -193,7 +193,7 @@ func (d *drill) healthyStops() (found []Setback) {
 		}
 		l := d.during(e.Host, e.At, either(stops, does(harness.ActionRestart)))
 		repaired := d.rebuiltAt(d.Victims.Hosts[0], d.began) < e.At
-		if l == nil || repaired {
+		if l == nil || repaired || d.isRestart(e, l.step) {
 			continue
 		}
 

@@ -63,6 +63,9 @@ func Setbacks(ev *harness.Evidence, findings []harness.Finding, changes []harnes
 	return found
 }
 
+// IsOfData reports whether a check limits which writes a recovery may lose.
+func IsOfData(check string) bool { return isAmong(check, wrongData) }
+
 func byTime(a, b Setback) int { return cmp.Compare(a.From, b.From) }
 
 func (s Setback) overlaps(other Setback) bool { return s.From <= other.To && other.From <= s.To }

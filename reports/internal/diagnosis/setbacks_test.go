@@ -50,30 +50,68 @@ func TestRecordedMistakesAreSetbacksWithoutAVerdict(t *testing.T) {
 	g.Expect(got.String()).To(Equal(string(want)))
 }
 
-func TestOnlyACommandThatShouldReturnCanHang(t *testing.T) {
-	const save = "etcdctl snapshot save x.db"
+// restarted returns a game day on which a player restarts etcd on m1 after a minute, and the command fails.
+func restarted(data harness.DataOrigin) *harness.Evidence {
+	const restart = "systemctl restart etcd"
+	at := time.Minute
+	return &harness.Evidence{
+		Hosts: []string{"m1"}, BornHosts: []string{"m1"},
+		Marks: map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second},
+		GameDay: &harness.GameDayRecord{
+			Ended: harness.Deed{At: time.Hour}, Checkpoints: []harness.Checkpoint{{From: time.Second, To: time.Hour}},
+		},
+		Steps: []harness.StepRecord{{
+			Number: 1, By: "ann", Host: "m1", Kind: harness.StepCommand, Command: restart, At: at, Took: 2 * time.Minute,
+			Outcome: harness.StepFailed, Output: harness.Output{ExitCode: 1},
+		}},
+		Calls:  []harness.StepCall{{Step: 1, Host: "m1", Program: "systemctl", Text: restart, Action: harness.ActionRestart}},
+		Starts: []harness.HostStart{{Host: "m1", At: at + time.Second, EtcdStart: &harness.EtcdStart{Data: data}}},
+	}
+}
+
+func TestARestartIsASetbackOnlyAfterAChange(t *testing.T) {
+	exits := []harness.HostExit{{Host: "m1", At: time.Minute + 2*time.Second}}
+	stop := []harness.HostExit{{Host: "m1", At: time.Minute + time.Millisecond, EtcdExit: harness.EtcdExit{Asked: true}}}
+	edit := func(host string) []harness.StepEffect {
+		return []harness.StepEffect{{Host: host, At: time.Minute - time.Second, Object: harness.ObjectConfiguration, Change: harness.ChangeModified}}
+	}
+	ownFiles := []harness.StepEffect{{Step: 1, Host: "m1", At: 3 * time.Minute, Object: harness.ObjectData, Change: harness.ChangeCreated}}
+
 	for name, c := range map[string]struct {
-		command, program string
-		took             time.Duration
-		outcome          harness.StepOutcome
-		want             int
+		data     harness.DataOrigin
+		exits    []harness.HostExit
+		effects  []harness.StepEffect
+		setbacks int
 	}{
-		"interrupted late":   {save, "etcdctl", 3 * time.Minute, harness.StepFailed, 1},
-		"running at the end": {save, "etcdctl", time.Hour, harness.StepSucceeded, 1},
-		"interrupted soon":   {save, "etcdctl", 5 * time.Second, harness.StepFailed, 0},
-		"slow":               {save, "etcdctl", 3 * time.Minute, harness.StepSucceeded, 0},
-		"a monitor":          {"watch etcdctl member list", "etcdctl", time.Hour, harness.StepFailed, 0},
-		"a log":              {"journalctl -f", "journalctl", time.Hour, harness.StepFailed, 0},
+		"etcd exits as before":           {harness.OwnData, exits, nil, 0},
+		"etcd waits for quorum again":    {harness.OwnData, stop, nil, 0},
+		"an empty member is turned away": {harness.NoData, exits, ownFiles, 0},
+		"a different host was edited":    {harness.OwnData, exits, edit("m2"), 0},
+		"etcd exits after an edit":       {harness.OwnData, exits, edit("m1"), 1},
+		"etcd exits after a restore":     {harness.OtherData, exits, nil, 1},
 	} {
-		step := harness.StepRecord{Number: 1, By: "ann", Kind: harness.StepCommand, Command: c.command, At: time.Minute, Took: c.took, Outcome: c.outcome}
-		step.Output.ExitCode = exitInterrupted
-		ev := &harness.Evidence{
-			Marks:   map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second},
-			GameDay: &harness.GameDayRecord{Ended: harness.Deed{At: time.Hour}},
-			Steps:   []harness.StepRecord{step},
-			Calls:   []harness.StepCall{{Step: 1, Program: c.program, Text: c.command}},
-		}
-		NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(HaveLen(c.want), name)
+		t.Run(name, func(t *testing.T) {
+			ev := restarted(c.data)
+			ev.Exits = c.exits
+			ev.Effects = c.effects
+			NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(HaveLen(c.setbacks))
+		})
+	}
+}
+
+func TestARestartThatServesAnEmptyClusterIsASetback(t *testing.T) {
+	ev := restarted(harness.NoData)
+	ev.GameDay.Checkpoints[0].Members = []harness.MemberView{{Host: "m1", Serves: true}}
+	ev.Starts = append(ev.Starts, harness.HostStart{Host: "m1", At: 10 * time.Minute, EtcdStart: &harness.EtcdStart{Data: harness.OtherData}})
+	NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(ContainElement(HaveField("Kind", KindRework)))
+}
+
+func TestAFailedCommandThatChangedNothingIsNoSetback(t *testing.T) {
+	for _, action := range []harness.CallAction{harness.ActionRemove, harness.ActionStop, harness.ActionChange} {
+		ev := restarted(harness.OwnData)
+		ev.Starts = nil
+		ev.Calls[0].Action = action
+		NewWithT(t).Expect(Setbacks(ev, nil, nil, nil)).To(BeEmpty(), "%s", action)
 	}
 }
 
@@ -96,7 +134,7 @@ func failedScript() *harness.Evidence {
 	}
 }
 
-func TestAFailedScriptIsASetbackOnlyIfItAttemptsARepair(t *testing.T) {
+func TestAFailedScriptIsASetbackOnlyIfItChangedSomething(t *testing.T) {
 	g := NewWithT(t)
 	g.Expect(Setbacks(failedScript(), nil, nil, nil)).To(BeEmpty())
 
@@ -104,9 +142,9 @@ func TestAFailedScriptIsASetbackOnlyIfItAttemptsARepair(t *testing.T) {
 	edits.Effects = []harness.StepEffect{{Step: 2, Host: "m1", At: time.Minute, Object: harness.ObjectConfiguration}}
 	g.Expect(Setbacks(edits, nil, nil, nil)).To(HaveLen(1))
 
-	cannotStop := failedScript()
-	cannotStop.Calls[1].Action = harness.ActionStop
-	g.Expect(Setbacks(cannotStop, nil, nil, nil)).To(HaveLen(1))
+	stopsEtcd := failedScript()
+	stopsEtcd.Exits = []harness.HostExit{{Host: "m1", At: time.Minute, EtcdExit: harness.EtcdExit{Asked: true}}}
+	g.Expect(Setbacks(stopsEtcd, nil, nil, nil)).To(HaveLen(1))
 }
 
 func TestAStartBeforeTheFirstCommandIsNoAttempt(t *testing.T) {

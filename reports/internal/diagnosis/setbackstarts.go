@@ -104,6 +104,9 @@ func (d *drill) nextChange(a attempt) time.Duration {
 // failedStarts returns a setback for each attempt that made no progress.
 func (d *drill) failedStarts() (found []Setback) {
 	for _, a := range d.attempts() {
+		if d.isPlainRestart(a) {
+			continue
+		}
 		for _, judge := range []func(attempt) *Setback{d.exitsOf, d.silenceOf, d.discardOf, d.flawOf} {
 			if s := judge(a); s != nil {
 				found = append(found, d.afterItsCommand(*s, a))

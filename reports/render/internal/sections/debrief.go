@@ -228,7 +228,7 @@ func (c course) setbacks(out Output) Section {
 	}
 
 	for _, s := range setbacks {
-		f := Finding{Word: c.teamClock(s.At), Tone: harness.Inconclusive.String(), Subject: "Cost " + c.costOf(s), Detail: s.Text, Todo: s.Remedy}
+		f := Finding{Word: c.teamClock(s.At), Tone: harness.Inconclusive.String(), Subject: c.effectOf(s), Detail: s.Text, Todo: s.Remedy}
 		if s.Check != "" || s.Kind == diagnosis.KindDataLoss {
 			f.Tone = harness.Violated.String()
 		}
@@ -244,39 +244,42 @@ func (c course) setbacks(out Output) Section {
 	return section
 }
 
-// costOf describes the cost of a setback. The times of several setbacks may overlap.
-func (c course) costOf(s reports.Setback) string {
-	took := roughly(s.Took)
-	var cost string
+// effectOf describes what a setback was seen to cause. Only an outage has a time, because the time until a team's next command
+// also includes its reading and thinking.
+func (c course) effectOf(s reports.Setback) string {
+	var effect string
 	switch s.Kind {
 	case diagnosis.KindUnresolved:
-		return "a failed check (" + s.Check + ")"
+		if !diagnosis.IsOfData(s.Check) || c.Loss == nil || c.Loss.LostWrites == 0 {
+			return "Failed a check (" + s.Check + ")"
+		}
+		effect = "Lost " + words.Count(c.Loss.LostWrites, "write")
 	case diagnosis.KindDataLoss:
-		cost = "the newest data"
+		effect = "Cost the newest data"
 		if c.Loss != nil && c.Loss.LostWrites > 0 {
-			cost = "up to " + words.Count(c.Loss.LostWrites, "write")
+			effect = "Cost up to " + words.Count(c.Loss.LostWrites, "write")
 		}
 	case diagnosis.KindBackupLoss:
-		cost = "backups that another attempt may need"
+		effect = "Cost backups that another attempt may need"
 	case diagnosis.KindOutage:
-		cost = took + " of outage"
+		effect = "Cost " + roughly(s.Took) + " of outage"
 	case diagnosis.KindExits:
-		cost = fmt.Sprintf("%s, with %s of etcd%s", took, words.Count(s.Count, "exit"), onHosts(s.Hosts))
+		effect = "Caused " + words.Count(s.Count, "exit") + " of etcd" + onHosts(s.Hosts)
 	case diagnosis.KindNotServing:
-		cost = took + " without service" + onHosts(s.Hosts)
+		effect = "Left etcd without service" + onHosts(s.Hosts)
 	case diagnosis.KindCommand:
-		cost = fmt.Sprintf("%s, with %s", took, words.Count(s.Count, "failed command"))
+		effect = "Left a change unfinished"
 	default:
-		cost = took + " of extra work" + onHosts(s.Hosts)
+		effect = "Caused extra work" + onHosts(s.Hosts)
 	}
 
 	if s.Check != "" {
-		return cost + ", and a failed check (" + s.Check + ")"
+		return effect + ", and failed a check (" + s.Check + ")"
 	}
 	if s.Open && c.Verdict != harness.Held {
-		return cost + "; not corrected"
+		return effect + "; not corrected"
 	}
-	return cost
+	return effect
 }
 
 func ranOutOfTime(r reports.Report) bool {

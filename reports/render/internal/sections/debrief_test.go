@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/diagnosis"
 )
 
 // dayWithTwoOutages has enough setbacks to fill the list of lessons.
@@ -23,6 +24,17 @@ func TestDebriefDistinguishesALaterOutage(t *testing.T) {
 		c.Gaps = c.Gaps[:i+1]
 		if got := c.lastOutageEnd(); got != want {
 			t.Errorf("with %d gaps: the last outage ended at %d ms, want %d", len(c.Gaps), got, want)
+		}
+	}
+}
+
+func TestOnlyAnOutageCostsTime(t *testing.T) {
+	c := dayWithTwoOutages()
+	for _, kind := range []string{diagnosis.KindOutage, diagnosis.KindExits, diagnosis.KindNotServing, diagnosis.KindRework, diagnosis.KindCommand} {
+		c.GameDay.Setbacks = []reports.Setback{{Kind: kind, Took: 31000, Count: 1}}
+		got := c.setbacks(Text).Findings[0].Subject
+		if want := kind == diagnosis.KindOutage; strings.Contains(got, "31 s") != want {
+			t.Errorf("%s: got %q, want a time: %t", kind, got, want)
 		}
 	}
 }
