@@ -80,11 +80,27 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 			continue
 		}
 		documented = j
-		if game.Book, err = facilitatorSteps(own); err != nil {
+		if err := useAsReference(game, len(game.Runbooks)-1); err != nil {
 			return team, documented, withPlanLocation(&d, option.Refuse(err, "runbook"))
 		}
 	}
 	return team, documented, nil
+}
+
+// useAsReference makes the command of one of the team's runbooks the reference recovery.
+func useAsReference(game *drill.GameDay, index int) error {
+	own := game.Runbooks[index]
+	// A script can serve several disasters with different arguments, and the drill takes the first that has the path.
+	first := slices.IndexFunc(game.Runbooks, func(other drill.TeamRunbook) bool { return other.Path == own.Path })
+	game.Runbooks[index] = game.Runbooks[first]
+	game.Runbooks[first] = own
+
+	steps, err := facilitatorSteps(own)
+	if err != nil {
+		return err
+	}
+	game.Book = append([]string{own.Path}, steps[1:]...)
+	return nil
 }
 
 // chooseEntry returns the plan's entry for the game day. A surprise draws one of the disaster's entries, based on the seed.

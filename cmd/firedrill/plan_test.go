@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -210,7 +211,9 @@ func TestGameDayUsesThePlan(t *testing.T) {
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
 	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "7")
-	expectTexts(t, strings.Join(team.Options.GameDay.Book, "\n"), "replace-member.sh m2", "member list")
+	game := team.Options.GameDay
+	reference := game.Runbooks[slices.IndexFunc(game.Runbooks, func(rb drill.TeamRunbook) bool { return rb.Path == game.Book[0] })]
+	p.same("the reference recovery", []any{filepath.Base(reference.Path), reference.Options.Args[0]}, "[replace-member.sh m2]")
 	o := comparison.Options
 	p.same("the comparison", []any{o.Victims, o.Runbook.Args[0], o.Strict, o.Twice, o.Seed == team.Options.Seed}, "[[m2] m2 false false true]")
 	p.call("run member-lost "+strings.ReplaceAll(strings.Join(o.Flags, " "), "'", ""), exitHeld)

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
@@ -19,6 +20,18 @@ func withMatches(paths []string) []string {
 		all = append(all, matches...)
 	}
 	return all
+}
+
+// withoutOutagePages returns the excluded paths, except for the pages next to a team's runbooks. A plan excludes its page so that an
+// edit outdates no result.
+func withoutOutagePages(excluded []string, runbooks []TeamRunbook) []string {
+	return slices.DeleteFunc(slices.Clone(excluded), func(path string) bool {
+		file, err := userdir.Resolve(path)
+		return err == nil && slices.ContainsFunc(runbooks, func(rb TeamRunbook) bool {
+			page, err := userdir.Resolve(filepath.Join(filepath.Dir(rb.Path), workstation.OutagePage))
+			return err == nil && page == file
+		})
+	})
 }
 
 // checkExclusions returns an error if the directory of a runbook must not be copied, for example because it has real backups.

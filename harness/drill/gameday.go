@@ -16,9 +16,11 @@ type GameDay struct {
 	// QuietLeast and QuietMost bound the time between the opening of the game day and the fault. The seed determines the
 	// exact time. If both are zero, the constants with the same names apply.
 	QuietLeast, QuietMost time.Duration
-	// Book names the steps of the documented procedure, for the facilitator.
+	// Book names the steps of the documented procedure, for the facilitator. If its first step is the Path of one of Runbooks,
+	// the first such runbook is the reference recovery: the facilitator sees its command instead, and the hints lead to it.
 	Book []string
 	// Runbooks are copied to the workstation of system containers. With Surprise, they should not reveal the scenario.
+	// A README.md next to a runbook is the team's outage page, and is copied in spite of Options.NotCopied.
 	Runbooks []TeamRunbook
 	// Invited names the players who join from other machines. If there are any, the game day waits in a lobby until the
 	// facilitator starts it, and the facilitator's commands are refused on the hosts and on the workstation.

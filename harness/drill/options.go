@@ -164,6 +164,7 @@ type plan struct {
 
 	runbook      *runbook.Runbook   // nil unless a runbook runs in system containers
 	teamRunbooks []*runbook.Runbook // the runbooks provided to the team of a game day
+	reference    *runbook.Runbook   // the one among them that is meant for the disaster, or nil
 	startHint    string             // shown if etcd does not start; "": the default hint
 	mayLack      bool               // the recovery may have dependencies that are missing in the drill
 	faultable    harness.Faultable

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -74,6 +75,7 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 	if o.GameDay == nil {
 		return nil
 	}
+	o.NotCopied = withoutOutagePages(o.NotCopied, o.GameDay.Runbooks)
 	for _, given := range o.GameDay.Runbooks {
 		if namesReplacement(given.Options.On) { // the runbook is only copied, and may be for another disaster
 			given.Options.On = p.hosts[0]
@@ -83,6 +85,9 @@ func (p *plan) loadRunbooks(o Options) (err error) {
 			return err
 		}
 		p.teamRunbooks = append(p.teamRunbooks, loaded)
+		if p.reference == nil && slices.Index(o.GameDay.Book, given.Path) == 0 {
+			p.reference = loaded
+		}
 	}
 	return nil
 }
@@ -119,7 +124,7 @@ func (d *drill) newRecoverer(ctx context.Context, steps *recoverer.Procedure) re
 		return team.New(ctx, steps, team.Plan{
 			Invited: g.Invited, Observe: d.interimEvidence, ListFiles: backupfiles.List,
 			Scenario: d.scenario, Layout: d.plan.layout, Surprise: g.Surprise, Quiet: team.Quiet(d.opts.Seed, shortest, longest),
-			StepNames: g.Book, Runbooks: d.plan.teamRunbooks, Open: g.Open, WriteReport: g.Paper,
+			StepNames: g.Book, Runbooks: d.plan.teamRunbooks, Reference: d.plan.reference, Open: g.Open, WriteReport: g.Paper,
 		})
 	case d.scenario.Schedule != nil:
 		return player.Hooks(steps, *d.scenario.Schedule)

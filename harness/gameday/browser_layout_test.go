@@ -2,6 +2,8 @@ package gameday
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +38,26 @@ func crowdedStage(phase Phase, members int) Stage {
 		check.RestartKeepsMembers{}, check.BackupJobWorks{}, check.BackupsKept{},
 	}, names)
 	return s
+}
+
+func TestGoalsAndTheLastButtonFitOneScreenInABrowser(t *testing.T) {
+	needs.Declare(t, needs.Browser)
+	const visibleGoals = `[...document.querySelectorAll('.recovered li, .goals li')].filter(goal => goal.checkVisibility()).length`
+	e := newFake()
+	e.stage = crowdedStage(Alarm, 5)
+	e.stage.Wall.Noticed = ""
+	e.stage.Wall.Hints = slices.Repeat([]harness.HintRecord{{Text: strings.Repeat("Read the log. ", 20)}}, 3)
+	e.stage.Wall.Goals = slices.Repeat([]Goal{{Text: "Every member serves requests."}}, 7)
+
+	w := browser.Open(t)
+	w.Do(browser.Wide(1920, 940)) // what a browser leaves of a screen with 1080 rows
+	visit(w, open(t, e, "").WallURL())
+	w.Shoot("wall-1080p")
+	w.See("We are done, without scrolling", `document.querySelector('[data-ask=sure-done]').getBoundingClientRect().bottom <= innerHeight`)
+	w.See("five goals", visibleGoals+" === 5")
+
+	w.Do(browser.Click(".recovered summary"), browser.Click(".goals summary"))
+	w.See("all goals", fmt.Sprint(visibleGoals, " === ", len(e.stage.Wall.Recovered)+len(e.stage.Wall.Goals)))
 }
 
 func TestMembersCommandsAndRTOFitOneScreenInABrowser(t *testing.T) {

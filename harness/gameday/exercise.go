@@ -89,7 +89,7 @@ type Wall struct {
 	Outage time.Duration `json:"outage_ns,omitempty"`
 
 	// Recovered is what counts as recovered, a sentence for each condition. It is empty before
-	// the alarm, because it would reveal the fault.
+	// the alarm, because it would reveal the fault. The pages show the first five, and fold the rest.
 	Recovered []string `json:"recovered"`
 
 	// Serving reports whether writes are acknowledged now; nil if it is not measured.

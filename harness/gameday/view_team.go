@@ -1,6 +1,7 @@
 package gameday
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,6 +21,7 @@ func (v *view) team(w Wall) {
 	})...)
 	v.Texts["symptom"] = cell{Text: w.Symptom}
 	v.Texts["lobby-ends"] = cell{Count: countIn, At: w.LobbyEnds}
+	v.Texts["met"] = metGoals(w.Goals)
 	v.Texts["checked"] = cell{}
 	if w.GoalsAt > 0 {
 		v.Texts["checked"] = cell{Text: "checked", Count: countAgo, At: w.GoalsAt}
@@ -28,6 +30,31 @@ func (v *view) team(w Wall) {
 	v.Tables["commands"] = commandsTable(w)
 	v.Tables["goals"] = goalsTable(w.Goals)
 	v.Tables["debrief"] = debriefTable(w.Debrief)
+}
+
+// unfoldedGoals is the number of goals that a page shows without a click.
+const unfoldedGoals = 5
+
+// recovered adds what counts as recovered.
+func (v *view) recovered(goals []string) {
+	unfolded := min(len(goals), unfoldedGoals)
+	v.Flags = append(v.Flags, flagsOf(map[string]bool{"expected": unfolded > 0, "detailed": len(goals) > unfolded})...)
+	v.Tables["recovered"] = table{Rows: linesOf(goals[:unfolded]), None: "not shown before the alarm"}
+	v.Tables["details"] = table{Rows: linesOf(goals[unfolded:]), None: "no details"}
+}
+
+// metGoals sums up the team's last check of its goals.
+func metGoals(goals []Goal) cell {
+	if len(goals) == 0 {
+		return cell{Text: "Not checked yet"}
+	}
+	met := 0
+	for _, goal := range goals {
+		if goal.Verdict == harness.Held {
+			met++
+		}
+	}
+	return cell{Text: fmt.Sprintf("%d of %d checks have passed", met, len(goals))}
 }
 
 func playersTable(w Wall) table {

@@ -27,7 +27,7 @@ func viewOfWall(w Wall) view {
 			"alarmed": w.Phase != Waiting, "unalarmed": w.Phase == Waiting, "other-etcd": w.OtherEtcd != "",
 			"paused": going && w.Paused, "unpaused": going && !w.Paused,
 			"noticed": w.Noticed != "", "unnoticed": going && w.Noticed == "",
-			"real": w.Real, "unreal": !w.Real, "hinted": len(w.Hints) > 0, "expected": len(w.Recovered) > 0,
+			"real": w.Real, "unreal": !w.Real, "hinted": len(w.Hints) > 0,
 			"applications": len(w.Applications) > 0 && w.Phase != Over,
 		}),
 		Texts: map[string]cell{}, Tables: map[string]table{}, Paths: map[string]string{},
@@ -44,7 +44,7 @@ func viewOfWall(w Wall) view {
 	v.Tables["applications"] = applicationsTable(w.Applications)
 	v.Tables["backups"] = backupsTable(w.Backups)
 	v.Tables["hints"] = hintsTable(w)
-	v.Tables["recovered"] = table{Rows: linesOf(w.Recovered), None: "not shown before the alarm"}
+	v.recovered(w.Recovered)
 	v.Texts["pause-ends"] = cell{}
 	if w.PauseEnds > 0 {
 		v.Texts["pause-ends"] = cell{Text: "The game day resumes automatically", Count: countIn, At: w.PauseEnds}

@@ -32,6 +32,7 @@ type Plan struct {
 	Quiet     time.Duration      // the time from the start to the fault
 	StepNames []string           // the steps of the documented procedure, for the facilitator
 	Runbooks  []*runbook.Runbook // that the team finds on the workstation
+	Reference *runbook.Runbook   // the one among them that is meant for this disaster, or nil
 	// Open announces that players can join; see drill.GameDay.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 	// WriteReport writes the after-action report and returns its path; nil: no report is written.

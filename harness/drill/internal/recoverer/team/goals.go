@@ -13,6 +13,24 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
 )
 
+// plainGoalCount is the number of goals that the dashboard shows without a click.
+const plainGoalCount = 5
+
+// plainGoals sums up the required checks. rto is 0 if there is no limit.
+func plainGoals(members string, rto time.Duration) [plainGoalCount]string {
+	service := "etcd serves its clients."
+	if rto > 0 {
+		service = "etcd serves its clients, within the RTO of " + rto.String() + "."
+	}
+	return [...]string{
+		service,
+		members,
+		"As little data as possible is lost.",
+		"What broke is repaired, also after a restart.",
+		"Security settings and backups are kept.",
+	}
+}
+
 // interimGoals groups the required checks that can be evaluated without the operation log and without restarting a host. A check
 // that only some disasters require shares its goal with one that all require, so the list does not reveal the fault.
 var interimGoals = []struct {

@@ -12,6 +12,7 @@ type guide struct {
 	etcdctl          []string // the lines of a command that reaches etcd
 	backups          []string // lines that describe the backups' location
 	runbooks         []string // their paths
+	outagePages      []string // their paths
 }
 
 // greeting returns a shell's welcome text. It must be built before the fault, which it could otherwise reveal.
@@ -23,6 +24,7 @@ func (g guide) greeting() string {
 			name = ""
 		}
 	}
+	row("read first", g.outagePages...)
 	row("hosts", strings.Join(g.hosts, " "))
 	row("endpoints", strings.Join(g.endpoints, ","))
 	row("backups", g.backups...)

@@ -101,3 +101,18 @@ func preparedHints(s harness.Scenario) (prepared []string) {
 	}
 	return prepared
 }
+
+// leadingToRunbook adapts a disaster's hints to a team that has a runbook for it. The repair is then the runbook's command.
+func leadingToRunbook(hints, outagePages []string, command string) []string {
+	if len(hints) == 0 {
+		return nil
+	}
+	where, what := hints[0], hints[1]
+	if len(outagePages) > 0 {
+		where = "Start with your outage page, " + words.And(outagePages) + ". " + where
+		what += " What does your outage page say about that?"
+	} else {
+		what += " Which of your runbooks is meant for that?"
+	}
+	return []string{where, what, "Use your runbook for this disaster: " + command}
+}

@@ -91,7 +91,10 @@ func (n *news) between(before, now gameday.Wall) (lines []string) {
 	}
 	if before.Alarm == 0 && now.Alarm > 0 {
 		lines = append(lines, fmt.Sprintf("ALARM: %s. The team has %s left. The goal:", n.state.whyAlarm(), words.Roughly(now.Left)))
-		for _, condition := range n.goal() {
+		for i, condition := range n.goal() {
+			if i == plainGoalCount {
+				lines = append(lines, "In detail:")
+			}
 			lines = append(lines, "  "+condition)
 		}
 	}

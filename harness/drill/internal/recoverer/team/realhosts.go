@@ -139,6 +139,7 @@ func (w *atWorkstation) guide() guide {
 		g.hosts = append(g.hosts, m.Hostname)
 	}
 	g.runbooks = w.runbooks.Paths()
+	g.outagePages = w.runbooks.OutagePages()
 	g.login = "ssh " + g.hosts[0]
 	line := "etcdctl endpoint status --endpoints " + g.endpoints[0]
 	if tls := w.site.Provider.Member("m1").Operator; tls.CA != "" {

@@ -43,6 +43,16 @@ func TestEveryDisasterHasThreeHints(t *testing.T) {
 	}
 }
 
+func TestHintsLeadToTheTeamsRunbook(t *testing.T) {
+	const page, command = "/opt/runbook/README.md", "/opt/runbook/restore.sh latest.db"
+	g := NewWithT(t)
+	for _, disaster := range scenarios.Disasters() {
+		hints := leadingToRunbook(preparedHints(disaster), []string{page}, command)
+		g.Expect(hints).To(HaveExactElements(ContainSubstring(page), Not(ContainSubstring("restore.sh")), HaveSuffix(command)), disaster.Name)
+		g.Expect(leadingToRunbook(preparedHints(disaster), nil, command)).NotTo(ContainElement(ContainSubstring("outage page")))
+	}
+}
+
 func TestACheckpointLastsUntilTheClusterChanges(t *testing.T) {
 	var c checkpoints
 	site := []harness.SiteHost{{Host: "m1"}}

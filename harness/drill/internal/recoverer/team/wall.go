@@ -8,8 +8,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/usernames"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -42,17 +44,20 @@ func (g *GameDay) Wall() gameday.Wall {
 
 // recovered describes the conditions for a successful recovery, based on the scenario's required checks.
 func (g *GameDay) recovered() []string {
-	goal := check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
+	details := check.Recovered(g.plan.Scenario.Promises, g.site.Cluster.Initial)
+	members := details[0]
 	if r := g.site.Recorder.Evidence().Replacement; r != nil && !slices.Equal(r.Lost, r.Hosts) {
-		goal[0] = "Each etcd host that is up has a voting member, and no other member is listed." // the names would reveal the fault
+		members = "Each etcd host that is up has a voting member, and no other member is listed." // the names would reveal the fault
 		if len(r.Hosts) > 0 && g.site.Recorder.Marked(harness.Struck) {
-			goal = append(goal, "New machines for etcd: "+words.And(r.Hosts)+".")
+			members += " New machines for etcd: " + words.And(r.Hosts) + "."
 		}
 	}
-	for i := range goal {
-		g.useHostNames(&goal[i])
+	plain := plainGoals(members, g.state.rto)
+	goals := append(plain[:], details[1:]...)
+	for i := range goals {
+		g.useHostNames(&goals[i])
 	}
-	return goal
+	return goals
 }
 
 // useHostNames puts the user's host names into one of firedrill's own sentences.
@@ -121,7 +126,7 @@ func (e *state) wall() gameday.Wall {
 func (g *GameDay) Stage() gameday.Stage {
 	s := gameday.Stage{
 		Wall: g.Wall(), Scenario: g.plan.Scenario.Name, Summary: g.plan.Scenario.Summary, Seed: g.recorder.Evidence().Seed,
-		Struck: append([]harness.FaultRecord{}, g.recorder.Evidence().Faults...), Book: append([]string{}, g.plan.StepNames...), Faults: g.breakable(),
+		Struck: append([]harness.FaultRecord{}, g.recorder.Evidence().Faults...), Book: g.book(), Faults: g.breakable(),
 	}
 	s.Wall.Recovered = g.recovered()
 	g.state.mu.Lock()
@@ -139,6 +144,9 @@ func (g *GameDay) Stage() gameday.Stage {
 	for i := range s.PreparedHints {
 		g.useHostNames(&s.PreparedHints[i])
 	}
+	if g.plan.Reference != nil {
+		s.PreparedHints = leadingToRunbook(s.PreparedHints, workstation.TeamRunbooks(g.plan.Runbooks).OutagePages(), s.Book[0])
+	}
 	for i := range s.Struck {
 		g.useHostNames(&s.Struck[i].Fault)
 	}
@@ -148,6 +156,21 @@ func (g *GameDay) Stage() gameday.Stage {
 		}
 	}
 	return s
+}
+
+// book returns the reference recovery. If the team has a runbook for the disaster, that begins with the runbook's command.
+func (g *GameDay) book() []string {
+	steps := append([]string{}, g.plan.StepNames...)
+	if rb := g.plan.Reference; rb != nil {
+		if _, isPage := rb.Kind.(*runbook.Page); !isPage { // nobody follows a script line by line
+			steps = steps[:1]
+		}
+		steps[0] = workstation.TeamRunbooks(g.plan.Runbooks).Command(g.site, g.plan.Layout, rb)
+		if rb.Options.On != "" {
+			steps[0] += " (copy it to " + rb.Options.On + ", and run it there)"
+		}
+	}
+	return steps
 }
 
 // lastTyped returns what somebody typed last.

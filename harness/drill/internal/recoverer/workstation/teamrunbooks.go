@@ -5,8 +5,16 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // TeamRunbooks are the runbooks that the team of a game day finds on the workstation.
@@ -29,6 +37,35 @@ func (all TeamRunbooks) Paths() (paths []string) {
 	}
 	slices.Sort(paths)
 	return slices.Compact(paths)
+}
+
+// OutagePage is the file next to the runbooks that says which of them to use.
+const OutagePage = "README.md"
+
+// OutagePages returns the sorted paths of the outage pages on the workstation.
+func (all TeamRunbooks) OutagePages() (paths []string) {
+	for _, rb := range all {
+		page := path.Join(path.Dir(rb.Name), OutagePage)
+		if slices.ContainsFunc(rb.Files.Files, func(f userdir.File) bool { return f.Name == page }) {
+			paths = append(paths, path.Join(all.directoryOf(rb), page))
+		}
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// Command returns the path of a runbook on the workstation, and its arguments with passwords masked. Their placeholders are filled
+// in once the recovery has begun.
+func (all TeamRunbooks) Command(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) string {
+	args := rb.Options.Args
+	if s.Recorder.Marked(harness.ProcedureBegan) {
+		args = placeholderValues(s, cluster, rb).FillAll(args)
+	}
+	command := words.Quote(path.Join(all.directoryOf(rb), rb.Name))
+	for _, arg := range bastion.Masked(args) {
+		command += " " + words.Quote(arg)
+	}
+	return command
 }
 
 // CopyTo copies the runbooks to the workstation as a drill does, replacing their certificates and keys.
@@ -58,8 +95,27 @@ func (all TeamRunbooks) CopyTo(ctx context.Context, w *Workstation) error {
 	if _, err := output(ctx, h, "sh", "-c", mergeCopy, stagingDir, path.Dir(runbookDir)); err != nil {
 		return err
 	}
-	_, err = output(ctx, h, append([]string{"chmod", "u+x"}, all.Paths()...)...)
-	return err
+	if _, err = output(ctx, h, append([]string{"chmod", "u+x"}, all.Paths()...)...); err != nil {
+		return err
+	}
+	return all.writeBackupSettings(ctx, w.layout, h)
+}
+
+// writeBackupSettings puts the drill's destination of the starter backup job where the outage page says to look for it.
+func (all TeamRunbooks) writeBackupSettings(ctx context.Context, cluster *layout.Cluster, h realhost.Host) error {
+	if !cluster.HasStarterJob() {
+		return nil
+	}
+	settings := "# The backups of this game day.\ndestination=" + words.Quote(cluster.Job.Files[0]) + "\n"
+	if cluster.S3 != nil && len(cluster.S3.Endpoints) > 0 {
+		settings += "s3_endpoint=" + words.Quote(cluster.S3.Endpoints[0]) + "\n"
+	}
+	for _, page := range all.OutagePages() {
+		if err := h.Upload(ctx, path.Join(path.Dir(page), "backup.conf"), 0o644, strings.NewReader(settings)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // stagingDir collects the projects, because each is first copied to runbookDir.
