@@ -91,3 +91,17 @@ func TestTheSampleThatARollbackNamesExists(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// An operator may interrupt a rollback, and choose a different backup.
+func TestTheUndoCommandSkipsRestoredDataThatHasNoWrites(t *testing.T) {
+	const swap = `claim_host ann restore.sh; touch proxy; mkdir -p member/snap; echo 586 >"$db"
+		read_database() { db_revision=$(<"$1"); }
+		swap() { mkdir -p .staging/member/snap; echo "$2" >.staging/member/snap/db; stamp=$1 swap_data "restored_revision=$2"; }
+		swap A 7000; `
+	for writes, want := range map[string]string{":": "before-A 586", `echo 7001 >"$db"`: "before-B 7001"} {
+		got := inDataDir(t, t.TempDir(), swap+writes+`; swap B 8000; printf %s "${record[replaced_directory]} ${record[replaced_revision]}"`)
+		if got != want {
+			t.Errorf("after %q: got %q, want %q", writes, got, want)
+		}
+	}
+}

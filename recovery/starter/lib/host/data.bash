@@ -48,6 +48,7 @@ stage_data() {
 swap_data() {
     local staged=$data_dir/.staging/member upload copy
     [[ -d $staged ]] || die "$staged has been removed"
+    record_replaced_data
     enter_phase swapping "$@"
 
     # If this run is abandoned, its snapshot may be the last copy of the survivor's data.
@@ -58,7 +59,6 @@ swap_data() {
         if [[ $copy ]]; then mv "$upload" "$copy"; else rm "$upload"; fi
     fi
 
-    if read_database "$db"; then update_record "replaced_directory=before-$stamp" "replaced_revision=$db_revision"; fi
     move_data_aside
     if [[ $wal_dir ]]; then
         mkdir -p "$wal_dir"
@@ -68,6 +68,13 @@ swap_data() {
     mv -T "$staged" "$data_dir/member"
     [[ -z $wal_dir ]] || rm -r "$data_dir/member/wal"
     sync "$data_dir" "$data_dir/.staging"
+}
+
+# record_replaced_data passes over data that an unfinished run has installed, unless that has accepted writes.
+record_replaced_data() {
+    read_database "$db" || return 0
+    [[ -z ${record[replaced_directory]} || $db_revision != "${record[restored_revision]}" ]] || return 0
+    update_record "replaced_directory=before-$stamp" "replaced_revision=$db_revision"
 }
 
 move_data_aside() {
