@@ -10,7 +10,7 @@ list_backups() {
     find_backups "$@"
     prepare_listing
 
-    echo "Reading ${#backups[@]} backups, the newest first. Press Ctrl-C when you have seen enough."
+    echo "Reading the backups (${#backups[@]}), the newest first. Press Ctrl-C when you have seen enough."
     echo "The numbers count ${key_prefix:+the keys under }${key_prefix:-all keys}, and compare each backup with the one below it."
     echo
     show_backup_row "TIME (UTC)" REVISION KEYS ADDED CHANGED DELETED BACKUP
@@ -132,6 +132,7 @@ count_changes() {
 #
 # It reads every page of the bucket "key", for which bash is too slow. That bucket is ordered by revision, and marks a deletion with
 # a "t" (server/storage/mvcc/revision.go). Each value is a KeyValue, whose first field is the key (api/mvccpb/kv.proto).
+# Only the bump of a restore leaves an empty value (unsafeBumpBucketsRevision in etcdutl/snapshot/v3_snapshot.go).
 print_keys() {
     local database=$1 numbers entries page_size root page value_at
     find_root_page && find_bucket key || return
@@ -172,6 +173,7 @@ print_keys() {
                     next;
                 }
                 my (undef, $at, $revision_size, $value_size) = @numbers;
+                next if $value_size == 0;
                 my $revision = substr $page, $entry + $at, $revision_size;
                 my $key = key_of(substr $page, $entry + $at + $revision_size, $value_size);
                 next if substr($key, 0, length $prefix) ne $prefix;

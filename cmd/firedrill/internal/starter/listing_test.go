@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"go.etcd.io/etcd/etcdutl/v3/snapshot"
 	"go.etcd.io/etcd/pkg/v3/traceutil"
 	"go.etcd.io/etcd/server/v3/lease"
 	"go.etcd.io/etcd/server/v3/storage/backend"
@@ -60,10 +61,10 @@ func (s store) compact() {
 // save writes a snapshot that was modified at an hour of 1 January 2030.
 func (s store) save(path string, hour int) {
 	s.Commit()
-	snapshot := s.backend.Snapshot()
-	defer snapshot.Close()
+	view := s.backend.Snapshot()
+	defer view.Close()
 	var database bytes.Buffer
-	if _, err := snapshot.WriteTo(&database); err != nil {
+	if _, err := view.WriteTo(&database); err != nil {
 		s.t.Fatal(err)
 	}
 	sum := sha256.Sum256(database.Bytes())
@@ -119,6 +120,22 @@ func TestTheListOrdersArchivesByTheirNames(t *testing.T) {
 		"run_script --list --age-identity <(echo piped)": rows,
 		"run_script --list --age-identity absent":        "^error: the backups are encrypted.*exit status 1$",
 	})
+}
+
+func TestTheListReadsTheDatabaseOfARestoredCluster(t *testing.T) {
+	t.Parallel()
+	dir := backupsOfADeletion(t)
+	err := snapshot.NewV3(zap.NewNop()).Restore(snapshot.RestoreConfig{
+		SnapshotPath: filepath.Join(dir, "a.db"), OutputDataDir: filepath.Join(dir, "new"), RevisionBump: 1000, MarkCompacted: true,
+		Name: "m1", PeerURLs: []string{"http://127.0.0.1:2380"}, InitialCluster: "m1=http://127.0.0.1:2380",
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := bash(t, dir, functionsOf(t, generate(t, "systemd", "data-lost"))+"\nprint_keys new/member/snap/db '' | wc -l")
+	if got != "4\n" {
+		t.Errorf("got %q, want 4 keys", got)
+	}
 }
 
 func TestTheListReadsTheKeysThatEtcdHas(t *testing.T) {

@@ -3,6 +3,8 @@
 . ./lib.sh
 
 key=/tmp/released/etcd-backup.key
+run 0 restore.sh --list --prefix /firedrill/d246aa74 --age-identity "$key" /tmp/released/*.tar.age
+says '01:36:56 +1001869 +288 '
 lose "$all"
 at m1 'systemctl disable --quiet --now etcd etcd-backup.timer
     rm -r /etc/default/etcd /etc/etcd-backup.conf /opt/etcd-backup /etc/systemd/system/etcd-backup.*

@@ -42,4 +42,7 @@ has_data "$all" late
 
 answers='discard yes' run 0 restore.sh --roll-back m1:/srv/early.db
 says 'discards 3 writes, to ALL'
+at m1 'etcdctl snapshot save /srv/restored.db' &>/dev/null
+run 0 restore.sh --list --prefix key- m1:/srv
+says ' 100 +100 +0 +0 +m1:/srv/restored.db'
 is_recovered new
