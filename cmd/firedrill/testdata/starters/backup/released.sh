@@ -9,9 +9,11 @@ lose "$all"
 at m1 'systemctl disable --quiet --now etcd etcd-backup.timer
     rm -r /etc/default/etcd /etc/etcd-backup.conf /opt/etcd-backup /etc/systemd/system/etcd-backup.*
     systemctl daemon-reload'
-# The archive's certificates expire, and its destination has the later backups of this drill.
+# The archive's destination has the later backups of this drill, and its certificates expire.
+find /mnt/etcd-backups -mindepth 1 -delete
+at m1 'find /mnt/etcd-backups -mindepth 1 -delete'
 script=$(edited restore.sh 's/^has_expired\(\) .*/has_expired() { false; }/')
-answers='yes older yes fenced' run 0 "$script" --without m2,m3 --age-identity "$key" /tmp/released/*.tar.age
+answers='yes yes fenced' run 0 "$script" --without m2,m3 --age-identity "$key" /tmp/released/*.tar.age
 says 'm1: /etc/etcd/pki/peer.key is replaced' 'm1 will take NO backups until you run install-backup.sh'
 [[ $(at m1 'etcdctl get --prefix --keys-only --limit 1 /firedrill/d246aa74') ]] || fail "m1 lacks the archive's data"
 at m1 '! systemctl is-active etcd-backup.timer' || fail "the old job is scheduled"
