@@ -14,7 +14,7 @@ import (
 // choiceSeen describes the other files that were found while the backup was selected.
 type choiceSeen struct {
 	others []string         // backups of other clusters at the location
-	copyOf string           // the last backup of a cluster of which this one may be a copy
+	copyOf string           // the last file of a cluster of which this one may be a copy
 	deltas []string         // damaged deltas, and gaps between them
 	newest *snapshot.Newest // nil means the newest backup is the one that is restored
 
@@ -43,8 +43,11 @@ func (r *rehearsal) checkChoice(ctx context.Context, source *snapshot.Source) (e
 func (r *rehearsal) choicePromises(promise promiseFunc) {
 	unread, _, _, _ := r.obstacles()
 	isAmbiguous := len(r.seen.choice.others) > 0 && len(r.o.Prefixes) == 0
-	if r.o.Member != "" || isAmbiguous || r.seen.choice.copyOf != "" {
+	if r.o.Member != "" || isAmbiguous {
 		promise("right-cluster", "The snapshot belongs to the expected cluster.", unread, r.rightCluster)
+	}
+	if r.seen.choice.copyOf != "" {
+		promise("not-a-copy", "The snapshot does not belong to a copy of the cluster.", unread, r.notACopy)
 	}
 	if r.o.Strict {
 		promise("newer-files-identified", "Every skipped file that is newer than the newest backup is known not to be a backup.", unread, r.newerFilesIdentified)
@@ -60,15 +63,17 @@ func (r *rehearsal) choicePromises(promise promiseFunc) {
 
 func (r *rehearsal) rightCluster() harness.Result {
 	members := r.report.Snapshot.TakenOf
-	if original := r.seen.choice.copyOf; original != "" && (r.o.Member == "" || slices.Contains(members, r.o.Member)) {
-		return result(harness.Inconclusive, "the snapshot may be of a copy: an older cluster with the same members was backed up at the same time, "+
-			"until %s; check that cluster's backup job, stop the copy's, and move the archives with the copy's cluster ID away", escaped(original))
-	}
 	if r.o.Member == "" {
 		return result(harness.Inconclusive, "this location may contain backups of several clusters (also found: %s); "+
 			"select a cluster by its directory or prefix, --expect-member or --expect-key", escaped(snapshot.Names(r.seen.choice.others)))
 	}
 	return result(heldIf(slices.Contains(members, r.o.Member)), "its members are [%s], and %s is expected", escaped(words.And(members)), escaped(r.o.Member))
+}
+
+func (r *rehearsal) notACopy() harness.Result {
+	return result(harness.Inconclusive, "the snapshot may be of a copy, because an older cluster with the same members was backed up at the same time, "+
+		"until it wrote %s; find out which one is production, check its backup job, and move the files of the other one away, "+
+		"including its hidden files", escaped(r.seen.choice.copyOf))
 }
 
 func (r *rehearsal) newerFilesIdentified() harness.Result {

@@ -10,12 +10,17 @@ import (
 )
 
 func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) {
+	stamp := func(ago time.Duration) string { return time.Now().UTC().Add(-ago).Format("20060102T150405Z") }
 	// archive is one of the starter job. A restore keeps the member's name, and changes its ID and that of the cluster.
 	archive := func(cluster int, ago time.Duration) stored {
-		name := fmt.Sprintf("etcd-%s-%016x-m1.tar.age", time.Now().UTC().Add(-ago).Format("20060102T150405Z"), cluster)
+		name := fmt.Sprintf("etcd-%s-%016x-m1.tar.age", stamp(ago), cluster)
 		return stored{name, ago, snapshotWith(t, fmt.Sprint("m1#", cluster), 10*cluster)}
 	}
+	history := func(cluster, machine int, first, last time.Duration) stored {
+		return stored{fmt.Sprintf(".etcd-%016x-%012x-m1.%s.history", cluster, machine, stamp(first)), last, nil}
+	}
 	const original, restored = 1, 2
+	const machine, spare = 1, 2
 	for name, c := range map[string]struct {
 		files     []stored
 		isInDoubt bool
@@ -32,6 +37,27 @@ func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) 
 		"the copy's job has stopped": {
 			files: []stored{archive(original, time.Hour), archive(restored, 3*oneDay), archive(original, 4*oneDay)},
 		},
+		"the copy has pruned its archives of the time in which both ran": {
+			files: []stored{
+				archive(restored, time.Hour), history(restored, spare, 30*oneDay, time.Hour),
+				archive(original, 20*oneDay), history(original, machine, 90*oneDay, 20*oneDay),
+			},
+			isInDoubt: true,
+		},
+		"the original has pruned its archives from before the copy": {
+			files: []stored{
+				archive(original, time.Hour), archive(original, 7*oneDay), history(original, machine, 90*oneDay, time.Hour),
+				archive(restored, 5*oneDay), archive(restored, 9*oneDay), history(restored, spare, 9*oneDay, 5*oneDay),
+			},
+		},
+		"a copy has the same cluster ID": {
+			files:     []stored{archive(original, time.Hour), history(original, spare, 9*oneDay, time.Hour), history(original, machine, 90*oneDay, 5*oneDay)},
+			isInDoubt: true,
+		},
+		"a machine was reinstalled": {
+			files:     []stored{archive(original, time.Hour), history(original, spare, 4*oneDay, time.Hour), history(original, machine, 90*oneDay, 5*oneDay)},
+			isAssumed: true,
+		},
 		"a recovery": {
 			files:     []stored{archive(restored, time.Hour), archive(restored, 3*oneDay), archive(original, 4*oneDay)},
 			isAssumed: true,
@@ -47,9 +73,12 @@ func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) 
 			if err != nil {
 				t.Fatal(err)
 			}
-			finding, exists := verdicts(r.report)["right-cluster"]
+			finding, exists := verdicts(r.report)["not-a-copy"]
 			isInDoubt := exists && finding.Verdict == harness.Inconclusive
 			isAssumed := strings.Contains(strings.Join(r.report.Notes, "\n"), "assumed that a recovery")
+			if cluster, exists := verdicts(r.report)["right-cluster"]; exists && cluster.Verdict != held && !c.isInDoubt {
+				t.Errorf("%s: got the finding %q, want the right cluster", name, cluster.Detail)
+			}
 			if isInDoubt != c.isInDoubt || isAssumed != c.isAssumed {
 				t.Errorf("%s, member %q, keys %q: got the finding %q and the notes %q, want inconclusive: %t, an assumption: %t",
 					name, o.Member, o.Prefixes, finding.Detail, r.report.Notes, c.isInDoubt, c.isAssumed)

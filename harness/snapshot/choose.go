@@ -29,7 +29,8 @@ type choice struct {
 	series map[string][]*backup
 	notes  []string
 
-	uploads []*backup // files that were skipped, because they may be incomplete
+	uploads   []*backup // files that were skipped, because they may be incomplete
+	histories []history
 }
 
 func (c *choice) note(format string, args ...any) {
@@ -40,9 +41,10 @@ func (c *choice) note(format string, args ...any) {
 // backup, the error is a *None. place names the folder in errors.
 func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*Source, error) {
 	parts := partsOfUploads(all)
+	histories := historiesAmong(all)
 	all = slices.DeleteFunc(all, func(c candidate) bool { return unwanted.MatchString(c.name) })
 	files, deltas := sortCandidates(all, q.Unpacking)
-	c := &choice{files: files, series: map[string][]*backup{}, uploads: parts}
+	c := &choice{files: files, series: map[string][]*backup{}, uploads: parts, histories: histories}
 	for _, b := range files {
 		c.series[b.series] = append(c.series[b.series], b)
 	}
@@ -79,7 +81,7 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 	if len(others) > 0 {
 		c.note("these backups may belong to other clusters and are not tested: %s", Names(others))
 	}
-	copyOf := c.examineOriginal(ctx, files, newest)
+	copyOf := c.findOriginal(ctx, files, newest)
 	if taken.isInaccessible() || ctx.Err() != nil {
 		return nil, hint.Default(fmt.Errorf("read %s in %s: %w", taken.name, place, cmp.Or(context.Cause(ctx), taken.problem)), hintUnreadable)
 	}

@@ -128,7 +128,7 @@ func sameLineage(a, b *backup) bool {
 func (c *choice) precedesRestore(b, own *backup) bool {
 	sameHosts := overlap(b.facts.Members, own.facts.Members) && overlap(b.facts.PeerURLs, own.facts.PeerURLs)
 	if b.cluster != "" && own.cluster != "" {
-		return sameHosts && sameFolder(b, own) && b.modified.Before(c.firstOfCluster(own).modified)
+		return sameHosts && sameFolder(b, own) && b.dated.Before(c.beginningOf(own.cluster))
 	}
 
 	first := own

@@ -75,9 +75,10 @@
 // A backup from before a restore with a revision bump also belongs to the same cluster. In another series, it must be older than
 // all of the newest backup's series.
 //
-// The starter job's archives form a series for each host and cluster ID, and step 7 reads one backup of each other ID. If a cluster
-// with the same members began earlier, and was still backed up after the newest backup's cluster had begun, the newest backup may
-// be of a copy. `right-cluster` is then inconclusive, even with --expect-member or --expect-key, because a copy has both.
+// The starter job's archives form a series for each host and cluster ID, and step 7 reads one backup of each other ID. The newest
+// backup may be of a copy if an older cluster with the same members was still backed up after its own cluster had begun. The same
+// applies to an older machine with the same name and cluster ID, which the names of the job's history files show. `not-a-copy` is
+// then inconclusive. --expect-member and --expect-key do not change that, because a copy has the same members and keys.
 //
 // If two clusters write into one series more than ten minutes apart, only step 5 notices. --expect-member then takes the right
 // one, and fails if the other has a backup that is more than twelve hours newer.

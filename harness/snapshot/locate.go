@@ -31,7 +31,7 @@ type Source struct {
 
 	Unidentified  []string // skipped files that are newer than the newest backup, and are not known to be something else
 	OtherClusters []string // backups under the location that belong, or may belong, to another cluster
-	CopyOf        string   // the last backup of a cluster of which the chosen one may be a copy, or ""
+	CopyOf        string   // the last file of a cluster of which the chosen one may be a copy, or ""
 	Notes         []string // remarks on the choice, for the user; file names in them are not escaped
 	Newest        *Newest  // nil unless a random pick took another backup
 	Deltas        int      // how many of Gardener's deltas follow the snapshot
@@ -103,7 +103,8 @@ func fileBelow(ctx context.Context, dir, prefix string, q Query) (*Source, error
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		ignored := unwanted.MatchString(relative) && !isPartOfUpload(relative) // chooseFrom reports partial uploads
+		// chooseFrom reports partial uploads, and reads the names of histories.
+		ignored := unwanted.MatchString(relative) && !isPartOfUpload(relative) && !starterHistory.MatchString(relative)
 		if e.IsDir() || ignored || !hasPrefix {
 			return nil
 		}

@@ -35,7 +35,7 @@ prune() {
 # is_own_archive NAME NEW_NAME. If a different machine has used the same names, only the history shows who wrote an archive.
 is_own_archive() {
     [[ $1 == *Z-$cluster_id-"$host".tar.age ]] || return
-    [[ -z $has_other_machine ]] || is_among "$1" "$2" "${history[@]}"
+    [[ -z $has_other_history ]] || is_among "$1" "$2" "${history[@]}"
 }
 
 # select_kept NAME... gets the newest first, and prints those to keep. It counts the days that have a backup, and not those of the
@@ -49,24 +49,38 @@ select_kept() {
     done
 }
 
-# read_history NEW_NAME sets listing, history and has_other_machine. It fails if etcd has gone back, because the backups of a
-# cluster that has lost its data must not displace the good ones.
+# read_history NEW_NAME sets listing and history. It fails if etcd has gone back, because the backups of a cluster that has lost
+# its data must not displace the good ones.
 read_history() {
     local text highest name
-    history_file=$(hidden_name history) history=() has_other_machine=''
+    history=()
     listing=$(list_destination) || die "cannot list $destination, so no old backup is removed"
-    while read -r name; do
-        [[ $name != .etcd-$cluster_id-????????????-"$host".history || $name == "$history_file" ]] || has_other_machine=yes
-    done <<<"$listing"
-    grep -qxF -- "$history_file" <<<"$listing" || return 0
+    find_history_file || return 0
 
     text=$(print_stored "$history_file") || die "cannot read $destination/$history_file, so no old backup is removed"
     highest=${text%%$'\n'*}
     if [[ ! $highest =~ ^[1-9][0-9]*$ ]] || ((db_revision < highest)); then
         die "etcd has gone back from revision $highest to $db_revision, so no old backup is removed." \
-            "If that is intended, delete $destination/$history_file."
+            "If that is intended, add .old to the name of $destination/$history_file."
     fi
     for name in ${text#"$highest"}; do
         [[ $listing != *"$name"* || $name == "$1" ]] || history+=("$name")
     done
+}
+
+# find_history_file sets history_file and has_other_history. It fails if this machine has no history yet. The name has the time of
+# the machine's first backup, by which "firedrill rehearse" tells a copy from its original.
+find_history_file() {
+    local name own stamp_pattern='????????T??????Z'
+    own=$(hidden_name '') history_file='' has_other_history=''
+    while IFS='' read -r name; do
+        # shellcheck disable=SC2254 # it is a pattern
+        case $name in
+            "$own"$stamp_pattern.history) history_file=$name ;;
+            .etcd-"$cluster_id"-????????????-"$host".$stamp_pattern.history*) has_other_history=yes ;;
+        esac
+    done <<<"$listing"
+    [[ -z $history_file ]] || return 0
+    history_file=$own$stamp.history
+    return 1
 }

@@ -74,7 +74,7 @@ func pruneAfterEach(t *testing.T, settings string, files []string, runs []jobRun
 	script := jobFunctions(t) + settings + `
 		set +e; mkdir -p store; destination=$PWD/store
 		store() { "${@:2}" >"$destination/$1"; }
-		run() { : >"store/$1"; (set -e; cluster_id=$2 db_revision=$3 machine=$4; prune "$1") &>/dev/null; echo $? store/etcd-*; }
+		run() { : >"store/$1"; (set -e; cluster_id=$2 db_revision=$3 machine=$4 stamp=${1:5:16}; prune "$1") &>/dev/null; echo $? store/etcd-*; }
 	`
 	for _, r := range runs {
 		script += fmt.Sprintln("run", r.archive(), r.cluster, r.revision, r.machine)
@@ -223,4 +223,11 @@ func TestAnArchiveDoesNotReplaceOneWithTheSameName(t *testing.T) {
 		destination=$PWD cluster_id=`+production+` stamp=20200101T000000Z
 		name_archive; touch "$archive"; name_archive; ls "$archive" || echo free`)
 	NewWithT(t).Expect(got).To(HaveSuffix("free\n"))
+}
+
+func TestACopyRemovesNothingOfAnOriginalWhoseHistoryWasRenamed(t *testing.T) {
+	runs := dailyRuns(6)
+	renamed := ".etcd-" + production + "-" + spareMachine + "-m1.20200101T000000Z.history.old"
+	left, _ := pruneAfterEach(t, "keep=1 keep_days=1", []string{renamed, runs[0].archive()}, runs[1:])
+	NewWithT(t).Expect(left[4]).To(ConsistOf(runs[0].archive(), runs[4].archive(), runs[5].archive()))
 }

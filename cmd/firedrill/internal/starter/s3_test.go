@@ -62,7 +62,7 @@ func inBucket(t *testing.T, actions, commands string) string {
 			env -i LANG=C.UTF-8 HOME="$PWD" AWS_CONFIG_FILE=`+os.DevNull+` AWS_EC2_METADATA_DISABLED=true AWS_DEFAULT_REGION=us-east-1 \
 				AWS_ACCESS_KEY_ID=dummy AWS_SECRET_ACCESS_KEY=dummy `+aws+` "$@"
 		}
-		destination=s3://backups/prod s3_endpoint=`+server.URL+` cluster_id=`+production+` db_revision=5 keep=1 keep_days=1
+		destination=s3://backups/prod s3_endpoint=`+server.URL+` cluster_id=`+production+` stamp=20300103T000000Z db_revision=5 keep=1 keep_days=1
 		name() { echo "etcd-2030010$1T000000Z-$cluster_id-m1.tar.age"; }
 		print_archive() { head -c 9M /dev/zero; }
 		`+commands)

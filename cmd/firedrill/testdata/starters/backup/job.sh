@@ -48,7 +48,7 @@ refuses 'does not match its checksum' etcdctl=/srv/flip
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
 backup 0 keep=all
-history=$(at m1 "ls /mnt/small/.etcd-$id-*-m1.history")
+history=$(at m1 "ls /mnt/small/.etcd-$id-*-m1.*.history")
 at m1 "echo 1000 >$history"
 backup 1
 says 'gone back from revision 1000 to 4'
