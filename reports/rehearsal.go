@@ -96,7 +96,8 @@ type RehearsedFile struct {
 	Auth           bool     `json:"auth,omitempty"`
 	Leases         int      `json:"leases,omitempty"`
 	Alarms         []string `json:"alarms,omitempty"`
-	TakenOf        []string `json:"taken_of,omitempty"` // the member names of the source cluster
+	TakenOf        []string `json:"taken_of,omitempty"`  // the member names of the source cluster
+	PeerURLs       []string `json:"peer_urls,omitempty"` // of those members; absent in reports from older versions
 	// Renewed is the latest time at which a Lease of Kubernetes was renewed, which tells the age of the content.
 	Renewed *time.Time `json:"renewed,omitempty"`
 }

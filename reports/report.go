@@ -43,6 +43,9 @@ type Report struct {
 	// VersionMismatch is nil unless the drill ran a different minor version of etcd than the user's nodes.
 	VersionMismatch *VersionMismatch `json:"version_mismatch,omitempty"`
 
+	// Restored is nil unless the recovered data is known to come from a backup, and in reports from older versions.
+	Restored *RestoredBackup `json:"restored,omitempty"`
+
 	// Assumed lists the conditions that the drill provided, and that a real disaster may not. Absent in reports from older versions.
 	Assumed []string `json:"assumed,omitempty"`
 
@@ -310,6 +313,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	}
 	r.Diagnosis = shapeOf(ev, r.Verdict, findings)
 	r.VersionMismatch = versionMismatchOf(ev)
+	r.Restored = restoredOf(ev, loss)
 	r.Assumed = assumedOf(ev, loss)
 	r.Cluster = ev.Cluster
 	r.RealHosts = realHostsOf(ev)

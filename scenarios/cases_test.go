@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -55,6 +56,17 @@ func (c drillCase) verify(report reports.Report) {
 	expectCause(c.name, report)
 	expectHelpfulRemedy(report)
 	expectNoContradiction(report)
+	expectRestoredBackup(report)
+}
+
+// expectRestoredBackup holds that `firedrill status` can compare each recovery from the loss of all data with production.
+func expectRestoredBackup(r reports.Report) {
+	if r.Scenario != "data-lost" || r.Verdict != harness.Held || r.Complication != nil {
+		return
+	}
+	Expect(r.Restored).NotTo(BeNil(), "the restored backup")
+	Expect(r.Restored.Packed).NotTo(BeEmpty(), "the packing of the restored backup")
+	Expect(r.Restored.PeerURLs).NotTo(BeEmpty(), "the peer URLs of the restored backup")
 }
 
 // expecting returns the case with other assertions.

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -119,7 +122,7 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 		p.Sweep.Members = []int{cmp.Or(cluster.Members, policy.Defaults().Sweep.Members[0])}
 	}
 	if p.Sweep.Sizes == nil {
-		p.Sweep.Sizes = a.defaultSizes(o, cluster)
+		p.Sweep.Sizes = a.defaultSizes(ctx, o, cluster)
 	}
 
 	scalesItself := p.Policy.Interval == 0 || o.plan.teamPlan != ""
@@ -135,8 +138,13 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 	return nil
 }
 
-// defaultSizes returns the size of the cluster's database in production. If that is unknown, only a plan has a default.
-func (a *app) defaultSizes(o *policyOptions, cluster drill.ClusterFacts) []policy.Size {
+// defaultSizes returns the size of the cluster's database in production: the larger of the last rehearsal and the import. If that
+// is unknown, only a plan has a default.
+func (a *app) defaultSizes(ctx context.Context, o *policyOptions, cluster drill.ClusterFacts) []policy.Size {
+	if size := a.rehearsedSize(ctx, o.plan.teamPlan); size > policy.Size(cluster.DatabaseBytes) {
+		a.sayProgress("your database has %s, according to the last rehearsal; --sizes measures other sizes", size)
+		return []policy.Size{size}
+	}
 	if size := policy.Size(cluster.DatabaseBytes); size > 0 {
 		a.sayProgress("your database has %s, according to database-size in cluster.yaml; --sizes measures other sizes", size)
 		return []policy.Size{size}
@@ -145,6 +153,20 @@ func (a *app) defaultSizes(o *policyOptions, cluster drill.ClusterFacts) []polic
 		return []policy.Size{planSize}
 	}
 	return nil
+}
+
+// rehearsedSize returns the size of the last rehearsed backup of a plan, or 0.
+func (a *app) rehearsedSize(ctx context.Context, planFile string) policy.Size {
+	if planFile == "" || !exists(defaultRunsDir) {
+		return 0
+	}
+	stored := &results.Collection{Locations: []string{defaultRunsDir}, MayBeEmpty: true, SkipsDamaged: true, Judge: a.rejudge, Warn: func(string) {}}
+	defer stored.Close()
+	if err := stored.Open(ctx); err != nil { // status reports it
+		return 0
+	}
+	plan := status.Plan{Path: planFile, Backups: locationOf(a.nearbyPlan(planFile), planfile.Backups)}
+	return plan.RehearsedSize(stored)
 }
 
 // applySchedule defaults the interval to the schedule of the cluster's backup job. If the user's interval differs from the

@@ -51,7 +51,8 @@ func newPlanFlags() planFlags {
 		{flag: "verify", kind: "method", usage: say("verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
 		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
 		{flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
-		{flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB (default: the cluster's database-size, or " + planSize.String() + " with a plan)"},
+		{flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB " +
+			"(default: the larger of the plan's last rehearsal and the cluster's database-size, or " + planSize.String() + " with a plan)"},
 		{flag: "value-sizes", kind: "list", usage: say("value-sizes", "value sizes to measure, in bytes")},
 		{flag: "members", kind: "list", usage: "cluster sizes to measure, such as 1,3,5 (default: set by the cluster, or 3)"},
 		{flag: "procedures", kind: "list", usage: "scenarios to measure; each must restore a snapshot"},

@@ -28,8 +28,9 @@ func (a *app) statusCommand() *cobra.Command {
 		Use:   "status [LOCATION…]",
 		Short: "show whether your plan's recovery is proven today",
 		Long: "Compare the stored results with your plan as it is now. READY needs recent evidence that the runbooks work, that there is\n" +
-			"a backup, that the restore is fast enough, and that the copy of your nodes is current. The last line is the next command\n" +
-			"to type. This command starts nothing and connects to nothing. `firedrill help plan` has the details.\n\n" +
+			"a backup, that a drill has restored one like it, that the restore is fast enough, and that the copy of your nodes is current.\n" +
+			"The last line is the next command to type. This command starts nothing and connects to nothing. `firedrill help plan` has\n" +
+			"the details.\n\n" +
 			"A LOCATION is a directory of results, or a JSON file that firedrill wrote. The default is " + defaultRunsDir + ".\n" +
 			artifactHelp + "\n\n" +
 			"Exit codes: 0 ready, 1 a drill or a check has failed, 2 evidence is missing or outdated, 3 internal or usage error.",

@@ -84,6 +84,9 @@ func (s *statusApp) storeDrills(_ context.Context, _ harness.Runtime, sc harness
 		if sc.Name == "data-lost" && o.Complication == "" && !strings.Contains(fileText(s.t, o.RunbookName), "chown") {
 			r.Verdict = harness.Violated
 		}
+		if sc.Name == "data-lost" {
+			r.Restored = &reports.RestoredBackup{Packed: []string{""}}
+		}
 		if o.Twice {
 			r.Occurrence = cmp.Or(r.Occurrence, harness.FirstTime)
 		}

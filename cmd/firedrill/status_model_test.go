@@ -2,6 +2,13 @@ package main
 
 import "fmt"
 
+// modelBackup is the backup that a drill or a rehearsal has restored.
+type modelBackup struct {
+	packing, etcd string
+	hasAuth       bool
+	mebibytes     int64
+}
+
 // modelRun is a completed run of one row.
 type modelRun struct {
 	inputs    string
@@ -9,6 +16,7 @@ type modelRun struct {
 	seconds   int // its recovery time
 	isBroken  bool
 	isDeleted bool
+	backup    modelBackup
 	dir       string
 }
 
@@ -29,14 +37,18 @@ func (m *readinessModel) inputs(row string) string {
 	return fmt.Sprint(m.versions["runbooks/"+row+".sh"], m.versions["runbooks/site.conf"], m.versions["cluster/cluster.yaml"], m.versions["rate"])
 }
 
-func (m *readinessModel) state(row string) string {
-	var deciding *modelRun // the newest with today's inputs, or else the newest
+// deciding returns the newest run with today's inputs, or else the newest.
+func (m *readinessModel) deciding(row string) (deciding *modelRun) {
 	for _, run := range m.runs[row] {
 		if deciding == nil || run.inputs == m.inputs(row) || deciding.inputs != m.inputs(row) {
 			deciding = run
 		}
 	}
-	switch {
+	return deciding
+}
+
+func (m *readinessModel) state(row string) string {
+	switch deciding := m.deciding(row); {
 	case deciding == nil:
 		return "never run"
 	case deciding.isDeleted:
@@ -51,6 +63,13 @@ func (m *readinessModel) state(row string) string {
 	return "passed"
 }
 
+// isOfProduction reports whether the drill has restored a backup like the rehearsed one, and at least about as large.
+func (m *readinessModel) isOfProduction() bool {
+	drilled, rehearsed := m.deciding("data-lost").backup, m.deciding("rehearsal").backup
+	isAsLarge := rehearsed.mebibytes < 16 || drilled.mebibytes*5/4 >= rehearsed.mebibytes
+	return isAsLarge && drilled.packing == rehearsed.packing && drilled.hasAuth == rehearsed.hasAuth && drilled.etcd == rehearsed.etcd
+}
+
 func (m *readinessModel) answer() (word string, code int) {
 	word, code = "READY", exitHeld
 	for _, row := range modelRows {
@@ -59,6 +78,9 @@ func (m *readinessModel) answer() (word string, code int) {
 		} else if state != "passed" {
 			word, code = "NOT PROVEN", exitInconclusive
 		}
+	}
+	if code == exitHeld && !m.isOfProduction() {
+		return "NOT PROVEN", exitInconclusive
 	}
 	return word, code
 }

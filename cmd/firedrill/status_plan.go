@@ -142,6 +142,7 @@ func (a *app) addPlannedRehearsal(p *status.Plan, plan planfile.Plan) error {
 func (a *app) addPlannedSweep(p *status.Plan, plan planfile.Plan, cluster drill.ClusterFacts) error {
 	size, err := largestPlannedSize(plan)
 	p.Size = policy.Size(cmp.Or(size, cluster.DatabaseBytes))
+	p.HasSizes = size > 0
 	d, isMeasured := plan.Disaster(p.Measured)
 	if err != nil || !isMeasured {
 		return err

@@ -19,13 +19,19 @@ type modelApp struct {
 	*statusApp
 	model  readinessModel
 	random *rand.Rand
+	backup modelBackup // of the next run
+}
+
+// modelBackups each differ from the first in one respect.
+var modelBackups = []modelBackup{
+	{"", "3.7", false, 1}, {"gzip", "3.7", false, 1}, {"", "3.6", false, 1}, {"", "3.7", true, 1}, {"", "3.7", false, 12}, {"", "3.7", false, 100},
 }
 
 func TestStatusAndRecordAgreeWithTheModel(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s := &modelApp{statusApp: newStatusApp(t), random: rand.New(rand.NewPCG(seed, 0))}
+			s := &modelApp{statusApp: newStatusApp(t), random: rand.New(rand.NewPCG(seed, 0)), backup: modelBackups[0]}
 			s.model = readinessModel{maxAge: 35, rto: 20, versions: map[string]int{}, runs: map[string][]*modelRun{}}
 			s.clock = func() time.Time { return s.now.Add(time.Second) }
 			s.must(os.RemoveAll("runbooks"))
@@ -36,6 +42,16 @@ func TestStatusAndRecordAgreeWithTheModel(t *testing.T) {
 				for _, text := range s.compare() {
 					seen[text] = true
 				}
+			}
+
+			s.model.rto = 40
+			s.writeFiles()
+			for _, s.backup = range modelBackups[2*seed : 2*seed+2] { // production changes, and the drills follow
+				s.runRow("rehearsal", false)
+				s.compare()
+				s.runRow("data-lost", false)
+				s.runRow("quota-exceeded", false)
+				s.compare()
 			}
 		})
 	}
@@ -98,8 +114,13 @@ func (s *modelApp) step() {
 // runRow runs a row with the plan, or with a command that does not read it.
 func (s *modelApp) runRow(row string, isBroken bool) {
 	m := &s.model
-	run := &modelRun{inputs: m.inputs(row), day: m.day, seconds: []int{10, 10, 10, 30}[s.random.IntN(4)], isBroken: isBroken}
+	run := &modelRun{inputs: m.inputs(row), day: m.day, seconds: []int{10, 10, 10, 30}[s.random.IntN(4)], isBroken: isBroken, backup: s.backup}
 	s.change = func(r *reports.Report) {
+		r.EtcdVersion = run.backup.etcd + ".1"
+		r.Backups = []reports.Backup{{Bytes: run.backup.mebibytes << 20}}
+		if r.Restored != nil {
+			r.Restored = &reports.RestoredBackup{Packed: []string{run.backup.packing}, Auth: run.backup.hasAuth}
+		}
 		r.Phases.Outage = int64(run.seconds) * 1000
 		if isBroken {
 			r.Verdict = harness.Violated
@@ -107,6 +128,9 @@ func (s *modelApp) runRow(row string, isBroken bool) {
 	}
 	s.changeRehearsal = func(r *reports.Rehearsal) {
 		r.Started = s.now
+		r.Source.Packed = run.backup.packing
+		r.Source.Bytes = run.backup.mebibytes << 20
+		r.Snapshot = &reports.RehearsedFile{Auth: run.backup.hasAuth, ClusterVersion: run.backup.etcd + ".0"}
 		r.Phases.Recovered = int64(run.seconds) * 1000
 	}
 	writeInput(s.t, "backups/newest.db", map[bool]string{false: "whole", true: "truncated"}[isBroken])

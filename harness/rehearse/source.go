@@ -112,7 +112,7 @@ func (r *rehearsal) examine(ctx context.Context) error {
 
 	r.report.Snapshot = &reports.RehearsedFile{
 		Revision: f.Revision, Compacted: f.Compacted, StorageVersion: f.StorageVersion, ClusterVersion: f.ClusterVersion,
-		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members, Renewed: f.Renewed,
+		Auth: f.Auth, Leases: f.Leases, Alarms: f.Alarms, TakenOf: f.Members, PeerURLs: f.PeerURLs, Renewed: f.Renewed,
 	}
 	r.say(harness.StepEvent, "", "the snapshot has revision %d, and was written by etcd %s", f.Revision, cmp.Or(f.ClusterVersion, f.StorageVersion, "of unknown version"))
 

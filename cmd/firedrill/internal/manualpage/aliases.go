@@ -21,6 +21,7 @@ var aliases = map[string]address{
 	"cluster-age":                  {"hosts", "the-age-of-a-drills-cluster"},
 	"cluster-diff":                 {"cluster-directory", "cluster-diff"},
 	"describe-your-cluster":        {"your-cluster", "describe-your-cluster"},
+	"differences":                  {"plan", "resolve-differences-from-production"},
 	"disasters":                    {"faults", "what-a-disaster-leaves-on-the-hosts"},
 	"drill-etcd-in-docker":         {"docker-and-applications", "drill-etcd-in-docker"},
 	"drill-kubernetes-nodes":       {"kubernetes", "runbooks-with-kubectl-and-kubeadm"},

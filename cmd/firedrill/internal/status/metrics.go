@@ -42,6 +42,7 @@ func (s *Status) WriteMetrics(w io.Writer) error {
 	if s.plan != nil {
 		setRows("drill", s.Drills)
 		setRows("check", s.checks())
+		set("differences", "Differences between the drills and production.", float64(len(s.Differences)))
 		set("missing_runs", "Runs that were deleted, or left no result.", float64(len(s.MissingRuns)))
 		set("disasters_without_runbook", "Disasters for which the plan has no runbook.", float64(len(s.WithoutRunbook)))
 		set("outdated_starters", "Runbooks that were generated from an older template.", float64(len(s.OutdatedStarters)))

@@ -26,10 +26,12 @@ func (s *Status) nextCommand() string {
 		return s.testCommand()
 	case s.Rehearsal.isOpen(), s.RecoveryPoint.isOpen():
 		return s.backupCommand()
+	case len(s.Differences) > 0: // the change outdates a sweep
+		return differencesHelp
 	case len(p.Outdated) > 0:
 		return p.command("runbook update")
 	case s.RestoreTime.isOpen():
-		return p.command("policy")
+		return s.policyCommand()
 	case p.IsImported && s.isDue(s.ClusterDiff):
 		return p.command("cluster diff")
 	case s.isDue(s.Rehearsal):
@@ -37,7 +39,7 @@ func (s *Status) nextCommand() string {
 	case slices.ContainsFunc(s.Drills, s.isDue):
 		return p.command("test")
 	case p.Measured != "" && (s.RestoreTime.run == nil || s.RestoreTime.State != Passed):
-		return p.command("policy")
+		return s.policyCommand()
 	case s.GameDay.State != Passed, !p.hasGameDay(s.GameDay.run):
 		return "firedrill gameday --plan " + words.Quote(p.Path)
 	}
@@ -80,7 +82,6 @@ func (s *Status) backupCommand() string {
 func (s *Status) testCommand() string {
 	names := s.Pending()
 	failed := slices.IndexFunc(s.Drills, func(r Row) bool { return r.State == Failed && r.isCurrent })
-	hasDefaultResults := len(s.stored.Locations) == 1 && filepath.Clean(s.stored.Locations[0]) == results.DefaultDir
 	switch {
 	case len(names) == 0:
 		return ""
@@ -90,7 +91,7 @@ func (s *Status) testCommand() string {
 		names = []string{s.Drills[failed].Name}
 	case len(names) == len(s.Drills):
 		return s.plan.command("test")
-	case hasDefaultResults: // test reads no others
+	case s.hasDefaultResults(): // test reads no others
 		return s.plan.command("test --pending")
 	}
 
@@ -99,6 +100,10 @@ func (s *Status) testCommand() string {
 		arguments = append(arguments, "--only", words.Quote(name))
 	}
 	return s.plan.command(strings.Join(arguments, " "))
+}
+
+func (s *Status) hasDefaultResults() bool {
+	return len(s.stored.Locations) == 1 && filepath.Clean(s.stored.Locations[0]) == results.DefaultDir
 }
 
 func (s *Status) quotedLocations() string {

@@ -28,7 +28,9 @@ func (s *Status) sweepRequirement() *requirement {
 	return &requirement{runs: s.newestFirst(isOfPlan), assess: s.plan.assessSweep}
 }
 
-func (p *Plan) needsRestoreTime() bool { return p.RTO > 0 && (p.Size > 0 || p.HasOwnData) }
+func (p *Plan) needsRestoreTime() bool {
+	return p.hasRehearsedSize || (p.RTO > 0 && (p.Size > 0 || p.HasOwnData))
+}
 
 // coversSize reports whether a restore that met the RTO applies at the plan's size. A slightly smaller one needs time to spare.
 func (p *Plan) coversSize(size policy.Size, tookMS int64) bool {
@@ -49,6 +51,9 @@ func (s *Status) restoreTimeRow(q *requirement) Row {
 	}
 	row.Name = "restore time"
 	row.Ignored = !s.plan.needsRestoreTime() && row.State != Failed && row.State != Passed
+	if row.State == NeverRun || row.State == Changed {
+		row.Advice = s.plan.sizeAdvice()
+	}
 	switch {
 	case row.State != NeverRun:
 	case row.Ignored:
@@ -169,7 +174,7 @@ func (p *Plan) hasSizeOf(sweep policy.Result, row Row) bool {
 	if row.State != Failed {
 		return p.coversSize(largest, row.RecoveryTime)
 	}
-	return p.Size == 0 || isAsLarge(p.Size, largest) ||
+	return p.Size == 0 || p.HasOwnData || isAsLarge(p.Size, largest) ||
 		slices.ContainsFunc(sweep.Runs, func(run policy.Run) bool { return isAsLarge(p.Size, run.Size) && p.missesRTO(run) })
 }
 
@@ -237,9 +242,11 @@ func (s *Status) scheduleRow() Row {
 		if s.plan.missesRPO(interval) {
 			row.Detail += s.plan.describeRPO(interval)
 			row.State = Inconclusive // the job has several schedules, and the frequent one may not make backups
+			row.Advice = "the job has several schedules; name those that take backups with `backup-job.lines` or `backup-job.hosts` in " + s.plan.settingsFile()
 		}
 		if s.plan.missesRPO(duration(d.run.Drill.BackupSchedule.Interval)) {
 			row.State = Failed
+			row.Advice = ""
 		}
 	}
 	return row

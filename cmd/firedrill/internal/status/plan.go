@@ -49,9 +49,12 @@ type Plan struct {
 
 	Measured    string      // the disaster whose runbook `firedrill policy` measures; empty if no disaster qualifies
 	Size        policy.Size // of the largest database that it measures; 0: unknown
+	HasSizes    bool        // the plan states the sizes
 	HasOwnData  bool        // it measures a snapshot of the user's
 	RTO         time.Duration
 	SweepInputs Inputs
+
+	hasRehearsedSize bool // Size is that of the last rehearsed backup
 }
 
 // Location is the cluster or the backups of a plan.

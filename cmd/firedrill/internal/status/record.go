@@ -56,7 +56,7 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 	for _, row := range s.Drills {
 		page.Drills = append(page.Drills, s.recordRow(row))
 	}
-	for _, row := range slices.Concat(s.Obstacles, s.checks()) {
+	for _, row := range slices.Concat(s.Obstacles, s.Differences, s.checks()) {
 		page.Checks = append(page.Checks, s.recordRow(row))
 	}
 	return record, nil
@@ -99,6 +99,9 @@ func (s *Status) closedRuns() map[string]string {
 
 func (s *Status) recordRow(row Row) render.RecordRow {
 	shown := render.RecordRow{Name: row.Name, State: string(row.State), Detail: row.fullDetail(), IsOpen: row.isOpen()}
+	if row.Advice != "" {
+		shown.Detail += "; " + row.Advice
+	}
 	if !row.Time.IsZero() {
 		shown.When = day(row.Time) + ", " + s.age(row)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
@@ -167,7 +166,7 @@ func (p *Plan) otherCluster(r *reports.Rehearsal) string {
 	if r.Snapshot == nil || len(r.Snapshot.TakenOf) == 0 || len(p.MemberNames) == 0 || p.Rehearsal.Limits.Member != "" {
 		return ""
 	}
-	if slices.ContainsFunc(r.Snapshot.TakenOf, func(name string) bool { return slices.Contains(p.MemberNames, name) }) {
+	if overlap(r.Snapshot.TakenOf, p.MemberNames) {
 		return ""
 	}
 	return fmt.Sprintf("another cluster's backup: it has %s, not %s", words.And(r.Snapshot.TakenOf), words.And(p.MemberNames))

@@ -37,6 +37,7 @@ type Row struct {
 	State        State     `json:"state"`
 	Time         time.Time `json:"time,omitzero"` // when its run began
 	Detail       string    `json:"detail,omitempty"`
+	Advice       string    `json:"advice,omitempty"`        // a change that resolves an open row
 	Changes      []string  `json:"changes,omitempty"`       // the inputs that differ from those of its run
 	ChangedFiles []string  `json:"changed_files,omitempty"` // relative to the plan
 	Evidence     string    `json:"evidence,omitempty"`
@@ -65,7 +66,8 @@ type Status struct {
 	Verdict harness.Verdict `json:"verdict"`
 
 	Drills        []Row `json:"drills"`
-	Obstacles     []Row `json:"obstacles,omitempty"` // the runbooks that cannot run on the nodes
+	Obstacles     []Row `json:"obstacles,omitempty"`   // the runbooks that cannot run on the nodes
+	Differences   []Row `json:"differences,omitempty"` // between the drills and production
 	Rehearsal     Row   `json:"rehearsal"`
 	RestoreTime   Row   `json:"restore_time"`
 	RecoveryPoint Row   `json:"recovery_point"`
@@ -79,9 +81,10 @@ type Status struct {
 	Unfinished       []string  `json:"unfinished,omitempty"` // directories of newer drills that have only a timeline
 	Next             string    `json:"next"`
 
-	plan          *Plan
-	stored        *results.Collection
-	requirementOf map[*results.Run]*requirement
+	plan             *Plan
+	stored           *results.Collection
+	requirementOf    map[*results.Run]*requirement
+	assumedOfRestore string // what the comparison with production has assumed
 }
 
 // Compute returns the status of a plan. It evaluates only the evidence of the runs that decide it. If plan is nil, the status can
@@ -93,6 +96,7 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 		s.MissingRuns = s.missingRuns(gaps)
 		return s, nil
 	}
+	s.plan = plan.withRehearsedSize(stored)
 	s.Plan = plan.Path
 	s.WithoutRunbook = plan.WithoutRunbook
 	s.OutdatedStarters = plan.Outdated
@@ -115,6 +119,7 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 		s.Obstacles = append(s.Obstacles, Row{Name: o.Runbook, State: Failed, Detail: o.Problem, Runbook: o.Runbook})
 	}
 	s.Rehearsal = s.rehearsalRow(rehearsal)
+	s.compareWithProduction()
 	s.RestoreTime = s.restoreTimeRow(sweep)
 	s.RecoveryPoint = s.recoveryPointRow()
 	s.ClusterDiff = s.clusterDiffRow()
@@ -157,7 +162,7 @@ func (s *Status) checks() []Row {
 func (r Row) isOpen() bool { return r.State != Passed && !r.Ignored }
 
 func (s *Status) verdict() harness.Verdict {
-	rows := slices.Concat(s.Drills, s.Obstacles, s.checks())
+	rows := slices.Concat(s.Drills, s.Obstacles, s.Differences, s.checks())
 	switch {
 	case slices.ContainsFunc(rows, func(r Row) bool { return r.State == Failed && r.isOpen() }):
 		return harness.Violated

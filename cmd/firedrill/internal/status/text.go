@@ -28,11 +28,17 @@ func (s *Status) Text(style render.Style) string {
 		lines = append(lines, question)
 		for _, row := range rows {
 			lines = append(lines, s.line(row, style))
+			if row.Advice != "" {
+				lines = append(lines, "    hint: "+oneLine(row.Advice))
+			}
 		}
 	}
 	group("Do the runbooks work?", s.testCommand(), slices.Concat(s.Drills, s.Obstacles)...)
 	group("Is there a backup?", s.backupCommand(), s.Rehearsal, s.RecoveryPoint)
-	group("Is the restore fast enough?", s.plan.command("policy"), s.RestoreTime)
+	if len(s.Differences) > 0 {
+		group("Are the drills like production?", "", s.Differences...)
+	}
+	group("Is the restore fast enough?", s.policyCommand(), s.RestoreTime)
 	group("Is the copy current?", s.diffCommand(), s.ClusterDiff)
 	group("For information:", "", s.GameDay)
 
@@ -57,6 +63,9 @@ func (s *Status) answer() string {
 	text := fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
 	if len(s.Obstacles) > 0 {
 		text += "; a runbook cannot run on your nodes"
+	}
+	if len(s.Differences) > 0 {
+		text += "; they differ from production"
 	}
 	for _, row := range s.checks() {
 		if row.isOpen() {
@@ -138,6 +147,9 @@ func (s *Status) notes() (notes []note) {
 	}
 	if slices.ContainsFunc(s.Drills, func(r Row) bool { return r.State == Passed && !r.run.HasEvidence() }) {
 		notes = append(notes, note{"assumed", "the reports that came without their evidence are unaltered"})
+	}
+	if s.assumedOfRestore != "" {
+		notes = append(notes, note{"assumed", s.assumedOfRestore})
 	}
 	if row := s.RestoreTime; row.State == Passed && row.assumption != "" {
 		notes = append(notes, note{"assumed", row.assumption})
