@@ -51,6 +51,9 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		}
 		if reason := whyUnwritten(r); reason != "" {
 			p.Unwritten = append(p.Unwritten, status.Unwritten{Disaster: d.Name, Runbook: r.options.runbook.path, Reason: reason})
+			if p.ClusterChecksum, _, err = drill.ClusterChecksums(r.options.drill); err != nil {
+				return nil, err
+			}
 			if p.Measured == d.Name {
 				p.Measured = ""
 			}

@@ -27,10 +27,11 @@ type Plan struct {
 
 	MaxRehearsalAge time.Duration // takes the place of MaxResultAge for the rehearsal
 
-	Cluster       Location
-	IsImported    bool     // the cluster is a copy of real nodes
-	HasStarterJob bool     // its backup job is not from the nodes, which may lack it
-	MemberNames   []string // nil for a built-in cluster
+	Cluster         Location
+	ClusterChecksum string   // set only if a runbook is unwritten, because Inputs may then be empty
+	IsImported      bool     // the cluster is a copy of real nodes
+	HasStarterJob   bool     // its backup job is not from the nodes, which may lack it
+	MemberNames     []string // nil for a built-in cluster
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
@@ -118,7 +119,10 @@ func (p *Plan) hasCurrentCluster(r *reports.Report) bool {
 
 // isCurrentCluster reports whether a stored checksum is of today's cluster, which all drills share.
 func (p *Plan) isCurrentCluster(checksum string) bool {
-	return len(p.Inputs) > 0 && p.Inputs[0].Same(p.Salts, ClusterKey, checksum)
+	if len(p.Inputs) == 0 {
+		return checksum != "" && p.Salts.Same(checksum, p.ClusterChecksum)
+	}
+	return p.Inputs[0].Same(p.Salts, ClusterKey, checksum)
 }
 
 // limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.
