@@ -24,6 +24,8 @@ jobs:
       TIER: ${{ matrix.tier }}
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0 # the test of an upgrade builds a release
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
