@@ -72,8 +72,8 @@ func (r *rehearsal) rightCluster() harness.Result {
 
 func (r *rehearsal) notACopy() harness.Result {
 	return result(harness.Inconclusive, "the snapshot may be of a copy, because an older cluster with the same members was backed up at the same time, "+
-		"until it wrote %s; find out which one is production, check its backup job, and move the files of the other one away, "+
-		"including its hidden files", escaped(r.seen.choice.copyOf))
+		"until it wrote %s; check production's backup job, stop the copy's job, and move the copy's files away, "+
+		"including the hidden ones", escaped(r.seen.choice.copyOf))
 }
 
 func (r *rehearsal) newerFilesIdentified() harness.Result {

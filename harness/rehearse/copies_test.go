@@ -17,7 +17,9 @@ func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) 
 		return stored{name, ago, snapshotWith(t, fmt.Sprint("m1#", cluster), 10*cluster)}
 	}
 	history := func(cluster, machine int, first, last time.Duration) stored {
-		return stored{fmt.Sprintf(".etcd-%016x-%012x-m1.%s.history", cluster, machine, stamp(first)), last, nil}
+		name := fmt.Sprintf(".etcd-%016x-%012x-m1.%s.history", cluster, machine, stamp(first))
+		copied := time.Duration(machine) * time.Second // as by cp -r
+		return stored{name, copied, fmt.Appendf(nil, "7\n%s\n", archive(cluster, last).name)}
 	}
 	const original, restored = 1, 2
 	const machine, spare = 1, 2

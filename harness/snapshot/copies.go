@@ -3,38 +3,12 @@ package snapshot
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
-
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // This file tells a recovery from a copy for practice, among the archives of the starter job. Both keep the members' names. They
 // differ only in whether the original goes on.
-
-// starterHistory captures the folder, the cluster ID, the host and the time of the first backup in the name of a history file.
-var starterHistory = lazyregexp.New(`^(.*/)?\.etcd-([0-9a-f]{16})-[0-9a-f]{12}-([^/]+)\.(\d{8}T\d{6}Z)\.history$`)
-
-// history is the file that the starter job of one machine rewrites after each backup. Unlike the first archive, it is never pruned.
-type history struct {
-	name          string
-	cluster, host string // the cluster has the form of backup.cluster
-	first, last   time.Time
-}
-
-// historiesAmong returns the histories in the order of their last backups.
-func historiesAmong(all []candidate) (histories []history) {
-	for _, c := range all {
-		found := starterHistory.FindStringSubmatch(c.name)
-		if found == nil {
-			continue
-		}
-		if first, err := time.Parse("20060102T150405Z", found[4]); err == nil {
-			histories = append(histories, history{name: c.name, cluster: found[1] + found[2], host: found[3], first: first, last: c.modified})
-		}
-	}
-	slices.SortFunc(histories, func(a, b history) int { return a.last.Compare(b.last) })
-	return histories
-}
 
 // findOriginal returns the last file of an older cluster or machine that was still backed up after that of own had begun, or "".
 // Then own may belong to a copy. files has the archives of all clusters.
@@ -42,7 +16,7 @@ func (c *choice) findOriginal(ctx context.Context, files []*backup, own *backup)
 	if own.cluster == "" || !own.read(ctx) {
 		return ""
 	}
-	if name := c.findOriginalMachine(own); name != "" {
+	if name := c.findOriginalMachine(ctx, own); name != "" {
 		return name
 	}
 
@@ -57,15 +31,25 @@ func (c *choice) findOriginal(ctx context.Context, files []*backup, own *backup)
 	return ""
 }
 
-// findOriginalMachine is findOriginal for a copy that has kept the cluster ID. It examines the machine that wrote last.
-func (c *choice) findOriginalMachine(own *backup) string {
-	histories := slices.DeleteFunc(slices.Clone(c.histories), func(h history) bool { return h.cluster != own.cluster })
-	if len(histories) == 0 {
+// findOriginalMachine is findOriginal for a copy that has kept the cluster ID. Then own's host has several histories.
+func (c *choice) findOriginalMachine(ctx context.Context, own *backup) string {
+	var histories []history
+	for _, h := range c.histories {
+		if strings.HasSuffix(own.name, "-"+h.host+".tar.age") && h.cluster == own.cluster {
+			histories = append(histories, h)
+		}
+	}
+	if len(histories) < 2 {
 		return ""
 	}
-	writer := histories[len(histories)-1]
-	for _, h := range slices.Backward(histories) {
-		if h.host != writer.host || !h.first.Before(writer.first) {
+	for i := range histories {
+		histories[i].readLastRun(ctx)
+	}
+	slices.SortFunc(histories, func(a, b history) int { return b.last.Compare(a.last) })
+
+	writer := histories[0]
+	for _, h := range histories {
+		if !h.first.Before(writer.first) {
 			continue
 		}
 		if h.last.After(writer.first) {

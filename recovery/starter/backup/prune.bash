@@ -29,10 +29,10 @@ prune() {
         remove_stored "${old[@]}" || die "the backup is saved, but old ones cannot be removed from $destination: allow that, or set keep=all"
         echo "Removed ${#old[@]} of this host's old backups."
     fi
-    ((others == 0)) || echo "$host has $others backups of a different cluster ID or machine, or without an ID. The job never removes those."
+    ((others == 0)) || echo "$host has $others backups of a different cluster ID or history, or without an ID. The job never removes those."
 }
 
-# is_own_archive NAME NEW_NAME. If a different machine has used the same names, only the history shows who wrote an archive.
+# is_own_archive NAME NEW_NAME. If there are several histories for these names, each has only the archives that it lists.
 is_own_archive() {
     [[ $1 == *Z-$cluster_id-"$host".tar.age ]] || return
     [[ -z $has_other_history ]] || is_among "$1" "$2" "${history[@]}"
@@ -71,16 +71,17 @@ read_history() {
 # find_history_file sets history_file and has_other_history. It fails if this machine has no history yet. The name has the time of
 # the machine's first backup, by which "firedrill rehearse" tells a copy from its original.
 find_history_file() {
-    local name own stamp_pattern='????????T??????Z'
+    local name own first=$stamp stamp_pattern='????????T??????Z'
     own=$(hidden_name '') history_file='' has_other_history=''
     while IFS='' read -r name; do
         # shellcheck disable=SC2254 # it is a pattern
         case $name in
             "$own"$stamp_pattern.history) history_file=$name ;;
+            "$own"$stamp_pattern.history.old) first=${name:${#own}:${#stamp_pattern}} has_other_history=yes ;;
             .etcd-"$cluster_id"-????????????-"$host".$stamp_pattern.history*) has_other_history=yes ;;
         esac
     done <<<"$listing"
     [[ -z $history_file ]] || return 0
-    history_file=$own$stamp.history
+    history_file=$own$first.history
     return 1
 }

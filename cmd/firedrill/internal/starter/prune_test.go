@@ -231,3 +231,11 @@ func TestACopyRemovesNothingOfAnOriginalWhoseHistoryWasRenamed(t *testing.T) {
 	left, _ := pruneAfterEach(t, "keep=1 keep_days=1", []string{renamed, runs[0].archive()}, runs[1:])
 	NewWithT(t).Expect(left[4]).To(ConsistOf(runs[0].archive(), runs[4].archive(), runs[5].archive()))
 }
+
+func TestANewHistoryKeepsTheTimeOfTheFirstBackup(t *testing.T) {
+	const first = ".etcd-" + production + "-" + ownMachine + "-m1.20200101T000000Z.history"
+	got := bash(t, t.TempDir(), jobFunctions(t)+`
+		cluster_id=`+production+` stamp=20300101T000000Z listing=`+first+`.old
+		find_history_file || echo "$history_file"`)
+	NewWithT(t).Expect(got).To(Equal(first + "\n"))
+}
