@@ -166,9 +166,6 @@ func (g *GameDay) book() []string {
 			steps = steps[:1]
 		}
 		steps[0] = workstation.TeamRunbooks(g.plan.Runbooks).Command(g.site, g.plan.Layout, rb)
-		if rb.Options.On != "" {
-			steps[0] += " (copy it to " + rb.Options.On + ", and run it there)"
-		}
 	}
 	return steps
 }

@@ -142,13 +142,11 @@ func (r *runner) fillPlaceholders(ctx context.Context) error {
 			r.procedure.Recorder.Say(harness.DrillEvent, "", "%s is %s", name, values[name])
 		}
 	}
+	r.handovers = append(r.handovers, handoversFor(w.site, w.layout, r.runbook)...)
 	if r.runbook.Options.OptionWith(runbook.BackupBeforeDeletion) != "" {
-		r.handovers = append(r.handovers, handover{runbook.BackupBeforeDeletion, backupBeforeDeletion(w.site, w.layout, r.runbook)})
 		r.procedure.Recorder.AddAssumption("someone finds the last backup from before the deletion")
 	}
-	if r.runbook.Options.OptionWith(runbook.Backup) != "" {
-		r.handovers = append(r.handovers, handover{runbook.Backup, backupFor(w.site, w.layout, r.runbook)})
-	} else if r.runbook.Options.OptionWith(runbook.BackupDir) != "" {
+	if r.runbook.Options.OptionWith(runbook.Backup) == "" && r.runbook.Options.OptionWith(runbook.BackupDir) != "" {
 		r.noteMissingBackupDir(ctx, backupFor(w.site, w.layout, r.runbook))
 	}
 	r.runbook.Values = values
@@ -177,6 +175,25 @@ type handover struct {
 	file        harness.BackupFile
 }
 
+// handoversFor returns the backups that a runbook's options name.
+func handoversFor(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) (handovers []handover) {
+	if rb.Options.OptionWith(runbook.BackupBeforeDeletion) != "" {
+		handovers = append(handovers, handover{runbook.BackupBeforeDeletion, backupBeforeDeletion(s, cluster, rb)})
+	}
+	if rb.Options.OptionWith(runbook.Backup) != "" {
+		handovers = append(handovers, handover{runbook.Backup, backupFor(s, cluster, rb)})
+	}
+	return handovers
+}
+
+// receiverOf returns the machine on which a runbook needs a backup. The workstation is "".
+func receiverOf(file harness.BackupFile, rb *runbook.Runbook) string {
+	if slices.Contains(rb.StartHosts, file.Host) {
+		return file.Host
+	}
+	return rb.StartHosts[0]
+}
+
 // handOverBackups copies each of the runbook's backups once.
 func (r *runner) handOverBackups(ctx context.Context) {
 	for _, h := range r.handovers {
@@ -194,10 +211,7 @@ func (r *runner) handOverBackup(ctx context.Context, placeholder string, file ha
 	}
 
 	recorder := r.procedure.Recorder
-	host := r.runbook.StartHosts[0]
-	if slices.Contains(r.runbook.StartHosts, file.Host) {
-		host = file.Host
-	}
+	host := receiverOf(file, r.runbook)
 	machine := cmp.Or(host, "the workstation")
 	switch copied, err := r.copyBackup(ctx, file, host); {
 	case err != nil && !withholdsBackup(recorder.Evidence().Complication, host):

@@ -1,6 +1,7 @@
 package workstation
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -55,17 +56,36 @@ func (all TeamRunbooks) OutagePages() (paths []string) {
 }
 
 // Command returns the path of a runbook on the workstation, and its arguments with passwords masked. Their placeholders are filled
-// in once the recovery has begun.
+// in once the recovery has begun. Notes after the command say what the team must copy first.
 func (all TeamRunbooks) Command(s *site.Site, cluster *layout.Cluster, rb *runbook.Runbook) string {
 	args := rb.Options.Args
+	var handovers []handover
 	if s.Recorder.Marked(harness.ProcedureBegan) {
 		args = placeholderValues(s, cluster, rb).FillAll(args)
+		handovers = handoversFor(s, cluster, rb)
 	}
 	command := words.Quote(path.Join(all.directoryOf(rb), rb.Name))
 	for _, arg := range bastion.Masked(args) {
 		command += " " + words.Quote(arg)
 	}
+
+	if rb.Options.On != "" {
+		command += " (copy it to " + rb.Options.On + ", and run it there)"
+	}
+	for _, h := range handovers {
+		command += noteOnCopying(h.file, rb)
+	}
 	return command
+}
+
+// noteOnCopying tells the team to copy a backup that a drill would copy for the runbook, or returns "". The note has a condition,
+// because the machines may share the storage of the backups.
+func noteOnCopying(file harness.BackupFile, rb *runbook.Runbook) string {
+	receiver := receiverOf(file, rb)
+	if file.Host == "" || file.Lost || receiver == file.Host {
+		return ""
+	}
+	return fmt.Sprintf(" (if %s lacks %s, first copy that file from %s)", cmp.Or(receiver, "the workstation"), file.Path, file.Host)
 }
 
 // CopyTo copies the runbooks to the workstation as a drill does, replacing their certificates and keys.
