@@ -99,7 +99,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
 	f.StringArrayVar(&o.drill.NotCopied, planfile.Exclude, nil, "exclude this `path` or pattern from the files copied with the runbook; "+
-		"a plan's backups are always excluded; may be repeated")
+		"a plan's backups are always excluded; a game day still gets the outage page that firedrill generated; may be repeated")
 	skipStepFlag(c, &o.skip)
 	f.StringVar(&o.interrupt, "interrupt", "", "interrupt the recovery at this `step`, and run it again from the start. Examples: 7 (after step 7), "+
 		"7:600ms (600 ms into it), 7:power (with a power failure), "+everyStep+" (one drill for each possibility)")

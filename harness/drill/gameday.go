@@ -20,7 +20,7 @@ type GameDay struct {
 	// the first such runbook is the reference recovery: the facilitator sees its command instead, and the hints lead to it.
 	Book []string
 	// Runbooks are copied to the workstation of system containers. With Surprise, they should not reveal the scenario.
-	// A README.md next to a runbook is the team's outage page, and is copied in spite of Options.NotCopied.
+	// A README.md next to a runbook is the team's outage page. If firedrill generated it, it is copied in spite of Options.NotCopied.
 	Runbooks []TeamRunbook
 	// Invited names the players who join from other machines. If there are any, the game day waits in a lobby until the
 	// facilitator starts it, and the facilitator's commands are refused on the hosts and on the workstation.
