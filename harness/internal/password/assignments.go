@@ -10,7 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-const beforeValue = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-\w+)*[ \t]+)?["']?\w+\+?=`
+const (
+	// assignmentStart matches NAME=, NAME+= and NAME[INDEX]=.
+	assignmentStart = `\w+(?:\[[^=\n]*\])?\+?=`
+	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-\w+)*[ \t]+)?["']?` + assignmentStart
+)
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)

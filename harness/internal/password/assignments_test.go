@@ -21,6 +21,7 @@ func TestWithoutValues(t *testing.T) {
 		"read A <<EOF\r\none\r\ntwo\r\nEOF\r\nls":   "read A <<EOF\r\n***\n\nEOF\r\nls",
 		`read A <<<one`:                             `read A <<<***`,
 		`A=one "$DIR/upload"`:                       `A=*** "$DIR/upload"`,
+		"# C[prod]=one\nL[0]='was cut":              "# C[prod]=***\nL[0]=***",
 		`A=one word`:                                `A=*** word`,
 		`load() { export A=one; B=two; }`:           `load() { export A=***; B=***; }`,
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,

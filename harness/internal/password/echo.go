@@ -7,12 +7,11 @@ import (
 )
 
 var (
-	echoedCommand = lazyregexp.New(`^\++ `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
-	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]\w+\+?=| : )`)
+	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
-	// opensQuote does not match an apostrophe within a word, which dash prints as it is.
-	opensQuote = lazyregexp.New(`[ =(]'`)
+	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
+	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 )
 
 // echoFilter masks the assignments that `set -x` prints, because the output does not show whether they come from a sourced file.
@@ -37,18 +36,18 @@ func withoutEchoedValues(output string) string {
 func (f *echoFilter) line(line string) string {
 	text := strings.TrimRight(line, "\r\n")
 	lineBreak := line[len(text):]
-	togglesQuote := strings.Count(strings.ReplaceAll(text, `'\''`, ""), "'")%2 == 1
-	if f.inValue && !echoedCommand.MatchString(text) {
+	withoutEscapes := strings.ReplaceAll(text, `'\''`, "")
+	togglesQuote := strings.Count(withoutEscapes, "'")%2 == 1
+	if f.inValue {
 		f.inValue = !togglesQuote
 		return mask + lineBreak
 	}
 
-	f.inValue = false
 	before := echoedValue.FindString(text)
 	if _, command, _ := strings.Cut(text, " "); before == "" || (!togglesQuote && showsNoValue(command)) {
 		return line
 	}
-	f.inValue = togglesQuote && opensQuote.MatchString(text)
+	f.inValue = togglesQuote && opensQuote.MatchString(withoutEscapes)
 	return strings.ReplaceAll(before, "'", "") + mask + lineBreak
 }
 

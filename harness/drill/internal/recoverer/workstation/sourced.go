@@ -1,17 +1,22 @@
 package workstation
 
 import (
+	"bytes"
 	"cmp"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
+
+// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
+var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 
 // hideValues removes the values from an assignment in a sourced file. Such a file often has secrets that no rule would recognise,
 // and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
+	t.hidden = hiddenEcho{}
 	if !isSourced {
 		return
 	}
@@ -19,11 +24,31 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 		t.sourced.Store(location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File, true)
 	}
 
-	runsProgram := shellscan.Runs(e.text) && !strings.HasPrefix(e.text, ": ") // as in : "${NAME:=VALUE}"
+	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)
 	e.text = password.WithoutValues(e.text)
-	if runsProgram {
+	if runsProgram { // its output may have an error
 		e.expanded = password.WithoutValues(e.expanded)
-	} else {
-		e.expanded = ""
+		return
 	}
+	t.hidden.command = e.text
+	e.expanded = ""
+}
+
+// hiddenEcho keeps `set -x` from printing the values in a sourced command that runs no program. The masking of all output cannot
+// do that, because an echo such as [[ -n VALUE ]] has no assignment.
+type hiddenEcho struct {
+	command  string // as written, without its values; "" if no such command runs
+	isEchoed bool   // the echo has begun. It may have several lines.
+}
+
+// filter returns the output to keep.
+func (h *hiddenEcho) filter(printed []byte) []byte {
+	switch {
+	case h.isEchoed:
+		return nil
+	case h.command != "" && bytes.HasPrefix(printed, []byte("+")):
+		h.isEchoed = true
+		return []byte("+ " + h.command + "\n")
+	}
+	return printed
 }

@@ -17,6 +17,15 @@ declare -x DECLARED='marble
 marble'
 : "${DEFAULT:=marble}"
 COPY=$PLAIN
+declare -A SITES
+SITES[prod]=marble
+LIST[0]=marble
+[[ -n $PLAIN ]] || PLAIN=marble
+[ -n "$COPY" ] || COPY=marble
+test "$EXPORTED" != none
+LINES='marble
++ marble
+marble'
 DIR=/srv/backups
 echo loaded
 `

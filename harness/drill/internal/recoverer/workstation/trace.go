@@ -70,6 +70,7 @@ type trace struct {
 	lastChange      string         // the last command that may change something
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
+	hidden          hiddenEcho
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -99,7 +100,7 @@ func (t *trace) Write(p []byte) (int, error) {
 var ownPaths = lazyregexp.New(tracedFile + `(?:\.\d+)?: |` + ownDir + `/blocks/[\d.]+/`)
 
 func (t *trace) print(p []byte) {
-	p = ownPaths.ReplaceAll(p, nil)
+	p = t.hidden.filter(ownPaths.ReplaceAll(p, nil))
 	_, _ = t.out.Write(p) // these writers cannot fail
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {
