@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
 )
 
@@ -27,20 +28,29 @@ func Checksum(name string) (string, error) {
 }
 
 // Checksums is like Checksum, and also describes each file. An empty directory has no Content. Both leave out what cannot affect
-// a drill: the comments of cluster.yaml, the documents next to it, and the spare versions of the starter job's files.
+// a drill: the comments of cluster.yaml, the documents next to it unless the Dockerfile copies files, and the spare versions of
+// the starter job's files.
 func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
+	dockerfile, _ := os.ReadFile(filepath.Join(name, "Dockerfile")) // it need not exist, and checksums reports any other error
+	buildReadsFiles := copiesFromContext.Match(dockerfile)
+	isUnused := func(dir userdir.Copy, file string) bool {
+		if !strings.Contains(file, "/") {
+			return !buildReadsFiles && userdir.IsDocument(file)
+		}
+		return isSpareOfStarterJob(dir, file)
+	}
 	return checksums(cache, name, isUnused, valuesOfSettings)
 }
+
+// copiesFromContext matches the instructions by which a Dockerfile may read any file of its directory.
+var copiesFromContext = lazyregexp.New(`(?im)^[ \t]*(COPY|ADD)\b`)
 
 // ReleasedChecksums is like Checksums, but leaves nothing out. Releases up to 2a8ddb1 have stored these.
 func ReleasedChecksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 	return checksums(cache, name, func(userdir.Copy, string) bool { return false }, bytes.Clone)
 }
 
-func isUnused(dir userdir.Copy, file string) bool {
-	if !strings.Contains(file, "/") {
-		return userdir.IsDocument(file)
-	}
+func isSpareOfStarterJob(dir userdir.Copy, file string) bool {
 	_, onNode, _ := strings.Cut(dir.OriginalOf(file), "/")
 	return strings.HasPrefix(onNode, path.Dir(StarterJobScript)+"/") || onNode == StarterJobService || onNode == StarterJobTimer
 }
