@@ -380,7 +380,20 @@ func isShow(args []string) bool {
 
 // savesResponse reports whether curl writes a file.
 func savesResponse(args []string) bool {
-	return hasFlag("-O --remote-name --remote-name-all")(args) || slices.ContainsFunc(Values(args, "-o", "--output"), isFile)
+	return hasFlag("-O --remote-name --remote-name-all")(args) || slices.ContainsFunc(outputsOfCurl(args), isFile)
+}
+
+// joinedOutput captures a value of -o that is joined to a group of curl's flags without a value, as in -fsSoFILE.
+var joinedOutput = lazyregexp.New(`^-[#0-6aBfgGiIjJklLnNOpqRsSvZ]+o(.+)`)
+
+func outputsOfCurl(args []string) []string {
+	outputs := Values(args, "-o", "--output")
+	for _, arg := range args {
+		if match := joinedOutput.FindStringSubmatch(arg); match != nil {
+			outputs = append(outputs, match[1])
+		}
+	}
+	return outputs
 }
 
 // startsNoCommand reports whether tmux has no operand but its subcommand.

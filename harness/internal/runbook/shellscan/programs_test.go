@@ -95,12 +95,13 @@ func TestActionsDependOnSubcommandsAndFlags(t *testing.T) {
 		Starts:           {"systemctl --no-block start etcd", "systemctl enable --now etcd", "service etcd start", "firedrill host start m1"},
 		Stops:            {"crictl -r unix:///run/cri.sock stop 1a", "docker compose -f etcd.yaml down"},
 		Edits:            {"sed -Ei s/a/b/ f", "perl -pi -e s/a/b/ f", "yq --inplace .a=1 f"},
-		Downloads:        {"curl -sSo db http://a/db", "curl -O http://a/db"},
+		Downloads:        {"curl -sSo db http://a/db", "curl -O http://a/db", "curl -sSo/tmp/s http://a/s"},
 		RestoresSnapshot: {"./etcdutl snapshot restore a", "$CTL --data-dir d snapshot restore a", "docker run --rm etcd etcdutl snapshot restore a"},
 		AddsMember:       {`etcdctl --endpoints "$URL" $TLS member add m4`, "retry 5 ctl member add m4"},
 		PutsKeys:         {"etcdctl put member list"},
-		Reads:            {"systemctl --failed", "curl -o /dev/null http://a", "kubectl -n a logs b", "sed -n p f", "restore --version"},
-		Other:            {"systemctl --no-block daemon-reload", "systemctl $VERB", "./test", "restore-and-report", "ip addr add a", "etcdctl"},
+		Reads: {"systemctl --failed", "curl -o /dev/null http://a", "curl -so/dev/null http://a", "curl -suroot:a http://a",
+			"kubectl -n a logs b", "sed -n p f", "restore --version"},
+		Other: {"systemctl --no-block daemon-reload", "systemctl $VERB", "./test", "restore-and-report", "ip addr add a", "etcdctl"},
 	} {
 		for _, command := range commands {
 			if got := Calls(command)[0].Action; got != want {

