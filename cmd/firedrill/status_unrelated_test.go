@@ -23,6 +23,7 @@ func TestReadyAfterEditsThatAffectNoResult(t *testing.T) {
 	s.edit("24h", "24h, sizes: [1MiB]")
 	writeInput(t, "runbooks/restore.conf", `for check in "$here"/checks.d/*; do "$check"; done # see contacts.md`+"\n")
 	writeInput(t, "cluster/all/opt/etcd-backup/backup.sh", "true\n")
+	writeInput(t, "runbooks/facts.bash", "hosts=(m1)\n")
 	s.call("test", exitHeld)
 	s.call("policy", exitHeld)
 
@@ -33,9 +34,9 @@ func TestReadyAfterEditsThatAffectNoResult(t *testing.T) {
 		{"runbooks/docs/network.png", "\x89PNG\x00"},
 		{"runbooks/notes.txt", "Ask about the quota.\n"},
 		{"runbooks/LICENSE", "Ours.\n"},
-		{"runbooks/restore.sh.old", "false\n"},
-		{"runbooks/restore.sh.old.2", "false\n"},
-		{"runbooks/restore.conf.new", "owner=nobody\n"},
+		{"runbooks/facts.bash.old", "false\n"},
+		{"runbooks/facts.bash.old.2", "false\n"},
+		{"runbooks/facts.bash.new", "owner=nobody\n"},
 		{"cluster/README.md", "These are our nodes.\n"},
 		{"cluster/all/opt/etcd-backup/backup.sh.old", "false\n"},
 		{"cluster/cluster.yaml", "# Ask us before you change this.\n\n" + strings.ReplaceAll(fileText(t, "cluster/cluster.yaml"), "\n", " # checked\n")},

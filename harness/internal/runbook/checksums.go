@@ -100,7 +100,7 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 	all, err := c.comparedWithout(nil, others, isResult)
 	all.WithUnread = all.Files
 	unread := slices.DeleteFunc(all.Files.Names(), func(name string) bool {
-		return slices.Contains(others, name) || (!userdir.IsDocument(name) && r.Files.OriginalOf(name) == "")
+		return slices.Contains(others, name) || (!userdir.IsDocument(name) && !r.isSpare(name))
 	})
 
 	for err == nil && len(unread) > 0 { // a file that is read may name a further one

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -13,7 +14,22 @@ var (
 	forReaders = lazyregexp.New(`(?m)\[[^\]\n]*\]\([^)\s]*\)|\bhttps?://[\w./#?=%-]+|[ \t]# [^"'\n]*$`)
 	// listedFiles matches a directory with a wildcard or a variable after it. Its groups are the directory's name and that word.
 	listedFiles = lazyregexp.New(`([\w.-]+)/([\w.-]*[*?$][^\s;)|]*)`)
+	// generatedName matches the files that firedrill generates without the stamp of the starter runbooks.
+	generatedName = lazyregexp.New(`(^|/)(facts\.bash|README\.md|firedrill\.schema\.json|\.github/workflows/firedrill[^/]*\.yml)$`)
 )
+
+// isSpare reports whether a file is a previous or a proposed version of one that firedrill generates.
+func (r *Runbook) isSpare(name string) bool {
+	original := r.Files.OriginalOf(name)
+	if original == "" {
+		return false
+	}
+	if generatedName.MatchString(original) {
+		return true
+	}
+	text, err := r.Files.ReadStart(original, maxSearched)
+	return err == nil && starter.IsGenerated(string(text))
+}
 
 // readBy returns those documents and spare versions of files that the code names, or may find without their names.
 func readBy(code string, names []string) (read []string) {
@@ -31,12 +47,16 @@ func readBy(code string, names []string) (read []string) {
 	}
 
 	for _, name := range names {
-		dir := path.Base(path.Dir(name))
-		isListed := slices.ContainsFunc(listings, func(listing []string) bool {
-			matches, err := path.Match(listing[2], path.Base(name))
-			return listing[1] == dir && (matches || err != nil || strings.Contains(listing[2], "$"))
-		})
-		mayBeData := path.Ext(name) == ".txt" && ((dir != "." && strings.Contains(literal, dir)) || anyName.MatchString(code))
+		isListed, isInNamedDir := false, false
+		for entry := name; entry != path.Dir(entry); entry = path.Dir(entry) { // the file, and each directory above it
+			dir := path.Base(path.Dir(entry))
+			isListed = isListed || slices.ContainsFunc(listings, func(listing []string) bool {
+				matches, err := path.Match(listing[2], path.Base(entry))
+				return listing[1] == dir && (matches || err != nil || strings.Contains(listing[2], "$"))
+			})
+			isInNamedDir = isInNamedDir || (dir != "." && strings.Contains(literal, dir))
+		}
+		mayBeData := path.Ext(name) == ".txt" && (isInNamedDir || anyName.MatchString(code))
 		if isListed || mayBeData || slices.Contains(extensions, path.Ext(name)) || strings.Contains(literal, path.Base(name)) {
 			read = append(read, name)
 		}
