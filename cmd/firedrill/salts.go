@@ -118,7 +118,7 @@ func whyPrivate(ctx context.Context, plan planfile.Plan, files []string) string 
 	}
 	switch err := salts.CheckCommitted(ctx, plan.Path, files); {
 	case errors.Is(err, repository.ErrNoGit):
-		return "git is missing, which would show that they are committed; in a container, keep the salt as `firedrill help mac` does"
+		return "git is missing, so firedrill cannot check that they are committed; in a container, keep the salt as `firedrill help mac` does"
 	case err != nil:
 		return err.Error()
 	}
