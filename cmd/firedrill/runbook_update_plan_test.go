@@ -26,7 +26,8 @@ func (p *planApp) editFile(file, old, text string) {
 func (p *planApp) expectNoLeftovers() {
 	p.t.Helper()
 	for _, file := range []string{outagePage, planWorkflow, planSchema} {
-		if exists(file+".new") || exists(file+".old") {
+		isNeeded := exists(file+".old") && strings.Contains(fileText(p.t, file+".old"), "\ninstall_backup ")
+		if exists(file+".new") || (exists(file+".old") && !isNeeded) {
 			p.t.Errorf("got a copy of %s, want none", file)
 		}
 	}
@@ -76,7 +77,8 @@ func TestUpdateKeepsTheAnswersOfTheOutagePage(t *testing.T) {
 	p := newReleasedBackupApp(t)
 	p.editFile(outagePage, "**FILL IN, with who has access**\n", answer)
 	writeInput(t, outagePage, strings.ReplaceAll(fileText(t, outagePage), "\n", "\r\n"))
-	p.call("runbook update", exitHeld, "updated "+outagePage)
+	p.call("runbook update", exitHeld, "updated "+outagePage, outagePage+".old")
+	expectTexts(t, fileText(t, outagePage+".old"), "install_backup m1 m1")
 	if page := fileText(t, outagePage); !strings.Contains(page, "kept at: "+answer) || strings.Contains(page, "install_backup") {
 		t.Errorf("got this page, want today's with the answer:\n%s", page)
 	}

@@ -43,18 +43,12 @@ func hasCurrentBase(workflow string) bool {
 	return checksumOf(exampleWorkflow) == lastUnstampedWorkflow && strings.Contains(workflow, "-path '*/backups/*'")
 }
 
-// installCall captures the host, and the user, the port and the name for ssh, in a line of the released page.
-var installCall = lazyregexp.New(`(?m)^install_backup (\S+)(?: -l (\S+))?(?: -p (\d+))? (\S+)\n`)
+// installCall matches a line of the released page that installs the job on one host. The release may have written it, or the user.
+var installCall = lazyregexp.New(`(?m)^install_backup \S+(?: -l \S+)?(?: -p \d+)? \S+\n`)
 
-// isReleasedReadme reports whether 2a8ddb1 wrote this page, which must have no answers, for the cluster of the draft.
+// isReleasedReadme reports whether 2a8ddb1 wrote this page for the cluster of the draft, apart from the lines of installCall. The
+// page must have no answers.
 func (d Draft) isReleasedReadme(text string) (bool, error) {
-	facts := d.StarterFiles["facts.bash"]
-	for _, call := range installCall.FindAllStringSubmatch(text, -1) {
-		isEdit := func(word string) bool { return word != call[1] && !strings.Contains(facts, word) }
-		if slices.ContainsFunc(call[2:], isEdit) {
-			return false, nil
-		}
-	}
 	released, err := d.render("example/released/README.md.tmpl")
 	return checksumOf(installCall.ReplaceAllString(text, "")) == checksumOf(string(released)), err
 }

@@ -177,6 +177,8 @@ func (u *Update) planReadme(draft Draft) error {
 		u.propose(f, fresh, "it has edits")
 	case !hasAllAnswers:
 		u.propose(f, fresh, "the new page has no place for a line that you filled in")
+	case installCall.MatchString(blank):
+		u.Renewals = append(u.Renewals, starter.Renewal{Path: f.path, Text: fresh, MayHaveEdits: true})
 	default:
 		u.write(f, fresh)
 	}
