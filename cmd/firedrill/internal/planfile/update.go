@@ -102,7 +102,8 @@ func (u *Update) findWorkflow(cluster string) (f existingFile, fresh string, err
 			return f, "", err
 		}
 		if next.exists || !f.exists {
-			f, fresh = next, string(content)
+			f = next
+			fresh = string(content)
 		}
 	}
 	return f, fresh, nil
