@@ -317,7 +317,7 @@
       holds-if: The snapshot contains no alarm, and no member raises one.
       remedy: Repair the original cluster, run `etcdctl alarm disarm`, and take a new snapshot. If only the rehearsal's quota is too small, raise it with `--etcd-arg`.
     - check: not-a-copy
-      holds-if: This finding appears only if it is inconclusive. The starter backup job of an older cluster with the same members has written to the same location at the same time, so the snapshot may be of a copy.
+      holds-if: This finding appears only if it is inconclusive. An older cluster with the same members was backed up to this location at the same time, so the snapshot may be of a copy.
       remedy: Check production's backup job. Stop the copy's job, and move its archives and its hidden `.history` files away.
     - check: objects-readable
       holds-if: The backup contains Kubernetes objects, and the kube-apiserver that `--kubernetes` starts can read all of them.
