@@ -49,7 +49,7 @@ advise_with_quorum() {
     elif ! lists_members "$first" "${down[@]}"; then
         echo "Not all of ${down[*]} are members, so their data may have writes that the cluster lacks." \
             "To give that data up, run: replace-member.sh $(with_commas "${down[@]}")"
-    elif ((${#down[@]})) && [[ ${seen[${down[0]},lacks]:-} ]]; then
+    elif ((${#down[@]})) && is_bare "${down[0]}"; then
         echo "etcd has quorum without ${down[*]}. To install the missing files and add the member again, run: replace-member.sh $(with_commas "${down[@]}")"
     elif ((${#down[@]})); then
         echo "etcd has quorum without ${down[*]}. If it cannot be started there, run: replace-member.sh $(with_commas "${down[@]}")"
@@ -104,11 +104,14 @@ find_startable() {
 
 describe_last_resort() { if ((${#peer_url[@]} > 1)); then echo "rebuild the cluster from $newest"; else echo "restore a backup"; fi; }
 
-# show_evidence prints the log of each member that has its files, and does not answer.
+# is_bare HOST reports whether it has neither its files nor data.
+is_bare() { [[ ${seen[$1,lacks]:-} ]] && ! may_have_data "$1"; }
+
+# show_evidence prints the log of each member that has its files or data, and does not answer.
 show_evidence() {
     local host silent=()
     for host in "${usable[@]}"; do
-        [[ ${seen[$host,lacks]:-} ]] || ! is_among "${seen[$host,state]}" stopped no-answer || silent+=("$host")
+        is_bare "$host" || ! is_among "${seen[$host,state]}" stopped no-answer || silent+=("$host")
     done
     ((${#silent[@]} == 0)) || show_logs "${silent[@]}"
 }

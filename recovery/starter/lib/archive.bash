@@ -9,6 +9,7 @@ set_up_empty_hosts() {
     local named_archive=$chosen_archive host empty scheduled pairs=()
     [[ $named_archive || -z $has_host_files ]] || named_archive=${1:-}
     review_empty_hosts
+    ((${#empty[@]})) || refuse_unused_archive
     ((${#empty[@]})) || return 0
     review_again review_empty_hosts
     ((${#empty[@]})) || return 0
@@ -29,9 +30,23 @@ set_up_empty_hosts() {
     show_data
 }
 
+# refuse_unused_archive accepts the repetition of an interrupted run, which has installed the files already.
+refuse_unused_archive() {
+    local host archive
+    [[ $chosen_archive ]] || return 0
+    for host in "${usable[@]}"; do
+        [[ ${seen[$host,record_unfinished]:-} != "$command_line" ]] || return 0
+        if [[ ${seen[$host,record_archive]:-} ]] && find_archive_of "$host" && [[ ${archive##*/} == "${seen[$host,record_archive]}" ]]; then
+            return 0
+        fi
+    done
+    die "--archive applies to no host, because none is empty. To replace the files of a host, stop its etcd, and move its certificates away." \
+        "Otherwise omit --archive. Nothing was changed."
+}
+
 # review_empty_hosts sets empty, and asks whether to set those hosts up.
 review_empty_hosts() {
-    local host involved
+    local host involved occupied
     find_empty_hosts
     ((${#empty[@]})) || return 0
 
@@ -47,21 +62,42 @@ review_empty_hosts() {
         [[ ${archive_of[$host]:-} ]] || fetch_host_files "$host"
         [[ -z ${seen[$host,address_doubt]:-} ]] || warn "$host: ${seen[$host,address_doubt]}"
     done
+    confirm_losses_first
     claim "${involved[@]}"
     choose_scheduled_hosts
     say "These files include private keys, and commands that run as root. Check that the machines are yours, and that you trust the storage."
     say "Files that differ on the machines are moved aside, and an etcd that runs there is stopped."
-    confirm "Put the missing settings and certificates onto ${empty[*]}?"
+    confirm "Install the settings and certificates from the archives on ${empty[*]}, and replace the files that differ?"
+}
+
+# confirm_losses_first precedes the installation, which replaces files and keeps etcd from starting.
+confirm_losses_first() {
+    local host
+    if ((${#occupied[@]})); then
+        say "To keep that data, answer no, put the missing files back or correct the settings, and start etcd." >&2
+        confirm "Do you want to treat ${occupied[*]} as empty, despite the data?" anyway
+    fi
+    if [[ $restores_data ]]; then
+        confirm_replaced_data "${hosts[@]}"
+        ((${#occupied[@]} == 0)) || confirm_newer_copies "$source_name" "$source_revision"
+    else
+        for host in "${occupied[@]}"; do confirm_target "$host"; done
+    fi
 }
 
 # find_empty_hosts sets empty. It includes a host to which an unfinished run has given the files of a different archive.
+# It sets occupied to those that lack files, but have data.
 find_empty_hosts() {
     local host archive candidates=("${hosts[@]}")
     [[ $restores_data ]] || candidates=("${targets[@]}")
-    empty=()
+    empty=() occupied=()
     for host in "${candidates[@]}"; do
         [[ -z ${predecessor[$host]:-} ]] || continue # an archive has the name and the address of the old machine
         if [[ ${seen[$host,lacks]:-} ]]; then
+            if may_have_data "$host"; then
+                warn "$host has data, and lacks ${seen[$host,lacks]}. It may need only that, and no recovery."
+                occupied+=("$host")
+            fi
             seen["$host,lacks"]=''
         elif [[ ${seen[$host,record_archive]:-} && ${seen[$host,state]} != serving ]] && find_archive_of "$host" &&
             [[ ${archive##*/} != "${seen[$host,record_archive]}" ]]; then
@@ -80,6 +116,8 @@ find_archive_of() { if [[ $named_archive ]]; then choose_archive "$1" "$named_ar
 describe_lack() {
     if [[ ${predecessor[$1]:-} ]]; then
         echo "lacks ${seen[$1,lacks]}: a machine with a new name has no archive, so give it its own settings and certificates"
+    elif may_have_data "$1"; then
+        echo "has data, but lacks ${seen[$1,lacks]}. Put the missing files back or correct the settings, and start etcd."
     else
         echo "lacks ${seen[$1,lacks]}. restore.sh, rebuild.sh and 'replace-member.sh $1' install its files from its archive etcd-*-$1.tar.age."
     fi

@@ -81,6 +81,8 @@ has_data() { ((${seen[$1,data_revision]:-0} > 1)); }
 # has_unread_data HOST. An etcd that has never joined a cluster leaves a database, but no log.
 has_unread_data() { [[ ${seen[$1,bytes]:-} && ${seen[$1,has_log]:-} && -z ${seen[$1,revision]:-} ]]; }
 
+may_have_data() { has_data "$1" || has_unread_data "$1"; }
+
 # is_contained HOST REVISION MEMBER_IDS reports whether other data has all of the host's writes.
 # Revisions can be compared only within one history, which is recognized by its members.
 is_contained() {

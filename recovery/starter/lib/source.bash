@@ -64,8 +64,7 @@ review_survivor() {
 review_source() {
     local host
     require_usable_source "$@"
-    [[ -z $rolls_back ]] || confirm_rollback "$@"
-    confirm_loss "$@"
+    confirm_replaced_data "$@"
 
     for host; do
         [[ -z ${seen[$host,serves_v2]:-} ]] || warn "enable-v2 is set. The new cluster will have no v2 keys."
@@ -73,6 +72,12 @@ review_source() {
             warn "The data may exceed the quota on $host, and etcd would then refuse writes. Raise quota-backend-bytes there."
         fi
     done
+}
+
+# confirm_replaced_data HOST...
+confirm_replaced_data() {
+    [[ -z $rolls_back ]] || confirm_rollback "$@"
+    confirm_loss "$@"
 }
 
 # require_usable_source HOST... precedes every change of these hosts.

@@ -15,7 +15,7 @@ archives=(/tmp/store/*-m1.tar.age /tmp/store/*-m3.tar.age)
 # A member that runs without its certificates is not an empty machine.
 at m2 'mv /etc/etcd/pki /root/hidden'
 changes_nothing run 1 restore.sh "${archives[0]}"
-omits 'Put the missing'
+omits 'Install the settings'
 at m2 'mv /root/hidden /etc/etcd/pki'
 
 lose "$all"
