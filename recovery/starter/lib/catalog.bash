@@ -81,51 +81,73 @@ choose_archive() {
 }
 
 # choose_newest_archive HOST sets archive to the host's last one at the destination. It fails without one.
-# It prefers those of the cluster that runs, because a copy on spare machines may write to the same place.
+# It prefers those of the hosts' cluster, because a copy on spare machines may write to the same place.
 choose_newest_archive() {
-    local cluster='' chosen=''
+    local member=${survivor:-$newest} cluster chosen='' archive_time archive_cluster archive_host
     search_destinations
-    [[ -z $newest || -z ${seen[$newest,cluster]:-} ]] || cluster=$(printf %16s "${seen[$newest,cluster]}" | tr ' ' 0)
-    [[ -z $cluster ]] || chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$cluster" | tail -n 1)
+    cluster=$(cluster_id_of "$member")
+    if [[ $survivor && -z $cluster ]] && read_newest_backup && parse_archive_name "${backup_name##*/}"; then
+        chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$archive_cluster" | tail -n 1)
+    elif [[ $cluster ]]; then
+        chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$cluster" | tail -n 1)
+    fi
     if [[ -z $chosen ]]; then
         chosen=$(all_names "${destinations[@]}" | archives_of "$1" | tail -n 1)
         [[ $chosen ]] || return
-        [[ -z $cluster ]] || warn "$chosen lacks the cluster ID of $newest, so it is from before a recovery, or from a different cluster."
+        if [[ $cluster ]]; then
+            warn "$chosen lacks the cluster ID of $member, so it is from before a recovery, or from a different cluster."
+        elif [[ $member ]]; then
+            warn "$chosen may be from a different cluster than $member, whose cluster ID is not known."
+        fi
     fi
     archive=$(path_of "$chosen" "${destinations[@]}")
 }
 
-# find_newest_backup sets archive to the last one of any host at the destination. It fails without one.
-find_newest_backup() {
-    local file chosen='' archive_time archive_cluster archive_host
+# cluster_id_of HOST prints it as in the name of an archive. Only a running etcd reports it.
+cluster_id_of() { [[ -z ${seen[$1,cluster]:-} ]] || printf %16s "${seen[$1,cluster]}" | tr ' ' 0; }
+
+# find_newest_backups sets newest_backups to the last archive of each cluster ID at the destination, with the newest first.
+find_newest_backups() {
+    local file clusters=() archive_time archive_cluster archive_host
     search_destinations
+    newest_backups=()
     while IFS='' read -r file; do
-        ! parse_archive_name "$file" || chosen=$file
-    done < <(all_names "${destinations[@]}")
-    [[ $chosen ]] && archive=$(path_of "$chosen" "${destinations[@]}")
+        if parse_archive_name "$file" && ! is_among "${archive_cluster:-none}" "${clusters[@]}"; then
+            clusters+=("${archive_cluster:-none}")
+            newest_backups+=("$(path_of "$file" "${destinations[@]}")")
+        fi
+    done < <(all_names "${destinations[@]}" | LC_ALL=C sort -r)
 }
 
-# find_later_archive ARCHIVE sets archive to the last one next to it or at the destination. It fails if that belongs to the same round
-# of backups: the hosts of a cluster take theirs within an hour, and one each.
+# The timer delays each host's backup by up to 15 minutes. The rest is a margin for their clocks.
+round_minutes=20
+
+# find_later_archive ARCHIVE sets archive to the last one next to it or at the destination, and fails if none is later.
+# It sets is_same_round if all later ones belong to the named one's round of backups, in which each host takes one.
 find_later_archive() {
-    local named=${1##*/} directory file chosen='' is_later='' archive_time archive_cluster archive_host
+    local named=${1##*/} directory file chosen='' minutes archive_time archive_cluster archive_host
     parse_archive_name "$named" || return
-    local time=$archive_time cluster=$archive_cluster round=("$archive_host")
+    local time=$archive_time cluster=$archive_cluster host=$archive_host round=()
     directory=$(directory_of "$1")
     list_directory "$directory"
     search_destinations
+    is_same_round=yes minutes=$(minutes_of "$time")
     while IFS='' read -r file; do
         parse_archive_name "$file" || continue
-        [[ $archive_time > $time ]] || continue
-        chosen=$file
-        if [[ $is_later || $archive_cluster != "$cluster" ]] || is_among "$archive_host" "${round[@]}" ||
-            (($(minutes_of "$archive_time") - $(minutes_of "$time") > 60)); then
-            is_later=yes
-        else
+        if [[ $archive_time > $time ]]; then
+            chosen=$file
+            if [[ -z $is_same_round || $archive_cluster != "$cluster" ]] || is_among "$archive_host" "$host" "${round[@]}" ||
+                (($(minutes_of "$archive_time") - minutes > round_minutes)); then
+                is_same_round=''
+            else
+                round+=("$archive_host")
+            fi
+        elif [[ $archive_cluster == "$cluster" ]] && ((minutes - $(minutes_of "$archive_time") <= round_minutes)); then
+            ! is_among "$archive_host" "${round[@]}" || round=() # a host's second archive begins a new round
             round+=("$archive_host")
         fi
     done < <(all_names "$directory" "${destinations[@]}")
-    [[ $is_later ]] && archive=$(path_of "$chosen" "$directory" "${destinations[@]}")
+    [[ $chosen ]] && archive=$(path_of "$chosen" "$directory" "${destinations[@]}")
 }
 
 # minutes_of YYYYMMDDTHHMMSSZ counts from an arbitrary day. The year begins in March, so that a leap day is its last.

@@ -1,7 +1,7 @@
 # Asks before a script passes over a newer copy of the data. The data that it replaces has its own question, with the word discard.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-has_read_backup='' backup_name='' backup_revision=0 # the newest one at the destination
+has_read_backup='' backup_name='' backup_revision=0 # this cluster's newest one at the destination
 
 # confirm_newer_copies NAME REVISION. These describe the data that the cluster will have.
 confirm_newer_copies() {
@@ -24,8 +24,8 @@ confirm_newer_copies() {
         warn "$host is left out, but has revision $revision, and $1 only $2."
         copies+=("$host")
     done
-    # An operator who gives up a cluster that serves has agreed to lose the writes in its backups too.
-    if [[ $restores_data && -z $rolls_back ]] && ! { [[ $undoes ]] && is_among "$newest" "${serving[@]}"; }; then
+    # An operator who rolls a cluster back, or gives up one that serves, has agreed to lose the writes in its backups too.
+    if [[ $restores_data && -z $asked_revision ]] && ! { [[ $undoes ]] && is_among "$newest" "${serving[@]}"; }; then
         compare_with_backups "$1" "$2"
     fi
     ((${#copies[@]} == 0)) || confirm "Do you want to use $1, and not the NEWER data of ${copies[*]}?" older
@@ -33,11 +33,15 @@ confirm_newer_copies() {
 
 # compare_with_backups NAME REVISION adds to copies. Two archives are compared by their names, so that only one is read.
 compare_with_backups() {
-    local host archive highest=$2
+    local host archive is_same_round highest=$2
     if [[ $snapshot ]] && parse_archive_name "${1##*/}"; then
         find_later_archive "$1" || return 0
-        warn "$archive is a later backup than ${1##*/}."
-        copies+=("$archive")
+        if [[ $is_same_round ]]; then
+            say "$archive is a later backup of the same round, and may have a few more writes."
+        else
+            warn "$archive is a later backup than ${1##*/}."
+            copies+=("$archive")
+        fi
         return
     fi
 
@@ -53,28 +57,54 @@ compare_with_backups() {
 
 # read_newest_backup sets backup_name and backup_revision, or fails. No recovery depends on the storage or on the key.
 read_newest_backup() {
-    local archive
+    local archive newest_backups
     if [[ -z $has_read_backup ]]; then
         has_read_backup=yes
-        if ! find_newest_backup; then
+        find_newest_backups
+        if ((${#newest_backups[@]} == 0)); then
             warn "No backup was found at the job's destination, so none was compared."
         elif ! find_key; then
-            warn "$archive was not compared, because $age_identity is missing. To compare it, pass the private key as --age-identity."
+            warn "${newest_backups[0]} was not compared, because $age_identity is missing. To compare it, pass the private key as --age-identity."
         else
-            echo "Reading $archive, to see whether it is newer."
-            backup_name=$archive backup_revision=$(print_revision_of "$archive" 2>"$scratch/comparison.errors") || true
-            rm -rf "$scratch/comparison"
-            [[ $backup_revision ]] || warn "$archive was not compared: $(tail -n 1 "$scratch/comparison.errors" | sed 's/^error: //')"
+            for archive in "${newest_backups[@]}"; do
+                ! read_own_backup "$archive" || break
+            done
         fi
     fi
     ((backup_revision))
 }
 
-# print_revision_of BACKUP works in a directory of its own, because scratch may hold the snapshot. Each step ends it by die.
+# read_own_backup ARCHIVE warns and fails if it is unreadable, or from a different cluster, such as a copy on spare machines.
+# If no host has data, nothing tells which cluster is production, so any archive counts.
+read_own_backup() {
+    local cluster revision ids archive_time archive_cluster archive_host
+    local other="$1 is from a different cluster than ${survivor:-$newest}, so it was not compared. That may be a copy, or the result of a recovery."
+    parse_archive_name "${1##*/}"
+    cluster=$(cluster_id_of "$survivor")
+    if [[ $cluster && $archive_cluster && $archive_cluster != "$cluster" ]]; then
+        warn "$other"
+        return 1
+    fi
+
+    echo "Reading $1, to see whether it is newer."
+    read -r revision ids <<<"$(print_revision_of "$1" 2>"$scratch/comparison.errors")"
+    rm -rf "$scratch/comparison"
+    if [[ -z $revision ]]; then
+        warn "$1 was not compared: $(tail -n 1 "$scratch/comparison.errors" | sed 's/^error: //')"
+        return 1
+    elif [[ $newest && $ids && (-z $cluster || -z $archive_cluster) ]] && ! overlap "$ids" "${source_ids:-} ${seen[${survivor:-$newest},history]:-}"; then
+        warn "$other"
+        return 1
+    fi
+    backup_name=$1 backup_revision=$revision
+}
+
+# print_revision_of BACKUP also prints its member IDs.
+# It works in a directory of its own, because scratch may hold the snapshot. Each step ends it by die.
 print_revision_of() (
     trap stop_jobs EXIT
     mkdir "$scratch/comparison" && cp "$scratch/host-library" "$scratch/comparison/" || exit
     scratch=$scratch/comparison
     fetch_snapshot "$1" >/dev/null
-    echo "$source_revision"
+    echo "$source_revision $source_ids"
 )

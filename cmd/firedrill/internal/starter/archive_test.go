@@ -81,9 +81,11 @@ func TestANewerCopyNeedsItsOwnWord(t *testing.T) {
 		"restore 3 a1 m1":                 "^$",
 		"restore 1 a1 m1":                 "20300103T.* is a later backup" + asks,
 		"saved 4 a1 m2; restore 3 a1 m1":  "20300104T" + asks,
-		"rolls_back=yes; restore 1 a1 m1": "^$",
+		"rolls_back=yes; restore 1 a1 m1": asks, // no host has data, so nothing else was asked
 
-		"touch store/etcd-20300103T001500Z-00000000000000a1-m2.tar.age; restore 3 a1 m1": "^$",
+		"rolls_back=yes asked_revision=586; restore 1 a1 m1": "^$",
+
+		"touch store/etcd-20300103T001500Z-00000000000000a1-m2.tar.age; restore 3 a1 m1": "same round[^\n]*\n$",
 		"touch store/etcd-20300103T000001Z-00000000000000a1-m1.tar.age; restore 3 a1 m1": asks,
 		"touch store/etcd-20300103T000001Z-00000000000000b1-m2.tar.age; restore 3 a1 m1": asks,
 
