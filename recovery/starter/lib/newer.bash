@@ -5,7 +5,7 @@ has_read_backup='' backup_name='' backup_revision=0 # this cluster's newest one 
 
 # confirm_newer_copies NAME REVISION. These describe the data that the cluster will have.
 confirm_newer_copies() {
-    local host revision copies=() highest=$(($2 > newest_revision ? $2 : newest_revision))
+    local host copies=() highest=$(($2 > newest_revision ? $2 : newest_revision))
     if ((kept_revision > highest)); then
         warn "$kept has revision $kept_revision, and $1 only $2. To use it instead, run: restore.sh --undo $kept"
         copies+=("$kept")
@@ -17,18 +17,40 @@ confirm_newer_copies() {
         copies+=("$host:${seen[$host,copy]}")
         break # the other hosts have the same file
     done
-    for host in "${left_out[@]}"; do
+    [[ -z $undoes ]] || compare_with_same_directory "$1" "$2"
+    compare_with_left_out "$1" "$2" "${left_out[@]}"
+    # An operator who rolls a cluster back, or gives up one that serves, has agreed to lose the writes in its backups too.
+    if [[ $restores_data && -z $asked_revision ]] && ! { [[ $undoes ]] && is_among "$newest" "${serving[@]}"; }; then
+        compare_with_backups "$1" "$2"
+    fi
+    confirm_copies "$1"
+}
+
+# confirm_copies NAME
+confirm_copies() { ((${#copies[@]} == 0)) || confirm "Do you want to use $1, and not the NEWER data of ${copies[*]}?" older; }
+
+# compare_with_same_directory HOST:DIRECTORY REVISION adds to copies. The members did not stop at the same moment.
+compare_with_same_directory() {
+    local host directory=${1##*:} place='' highest=$2
+    for host in "${usable[@]}"; do
+        ((${seen[$host,${directory}_revision]:-0} > highest)) || continue
+        place=$host:$directory highest=${seen[$host,${directory}_revision]}
+    done
+    if [[ -z $place ]] || is_among "$place" "${copies[@]}"; then return 0; fi
+    warn "$place has revision $highest, and $1 only $2. To use it instead, run: restore.sh --undo $place"
+    copies+=("$place")
+}
+
+# compare_with_left_out NAME REVISION HOST... adds to copies.
+compare_with_left_out() {
+    local host revision
+    for host in "${@:3}"; do
         revision=${seen[$host,revision]:-0}
         [[ $revision != "${seen[$host,record_restored_revision]:-}" ]] || revision=${seen[$host,record_source_revision]:-0}
         [[ ${seen[$host,state]} != serving && $revision -gt $2 ]] || continue
         warn "$host is left out, but has revision $revision, and $1 only $2."
         copies+=("$host")
     done
-    # An operator who rolls a cluster back, or gives up one that serves, has agreed to lose the writes in its backups too.
-    if [[ $restores_data && -z $asked_revision ]] && ! { [[ $undoes ]] && is_among "$newest" "${serving[@]}"; }; then
-        compare_with_backups "$1" "$2"
-    fi
-    ((${#copies[@]} == 0)) || confirm "Do you want to use $1, and not the NEWER data of ${copies[*]}?" older
 }
 
 # compare_with_backups NAME REVISION adds to copies. Two archives are compared by their names, so that only one is read.

@@ -42,8 +42,22 @@ review_earlier_run() {
     elif [[ $has_new_writes ]]; then
         say "The restored cluster has accepted writes, which are KEPT. To restore again instead, stop etcd on every host first."
     fi
+    confirm_left_out_data
     claim "${hosts[@]}"
     confirm_new_cluster "$question" "${unswapped[@]}"
+}
+
+# confirm_left_out_data passes over a member of the restored cluster whose writes a remaining host has too.
+confirm_left_out_data() {
+    local host copies=() highest=0
+    for host in "${hosts[@]}"; do
+        if has_restored_data "$host" && ((${seen[$host,revision]} > highest)); then highest=${seen[$host,revision]}; fi
+    done
+    for host in "${left_out[@]}"; do
+        if has_restored_data "$host" && ((${seen[$host,revision]} <= highest)); then continue; fi
+        compare_with_left_out "$source_name" "$source_revision" "$host"
+    done
+    confirm_copies "$source_name"
 }
 
 # find_restored_data sets unswapped and has_new_writes. If the earlier run cannot be finished, it fails and sets reason.

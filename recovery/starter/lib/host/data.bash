@@ -49,6 +49,7 @@ swap_data() {
     local staged=$data_dir/.staging/member upload copy
     [[ -d $staged ]] || die "$staged has been removed"
     record_replaced_data
+    keep_origin
     enter_phase swapping "$@"
 
     # If this run is abandoned, its snapshot may be the last copy of the survivor's data.
@@ -75,6 +76,19 @@ record_replaced_data() {
     read_database "$db" || return 0
     [[ -z ${record[replaced_directory]} || $db_revision != "${record[restored_revision]}" ]] || return 0
     update_record "replaced_directory=before-$stamp" "replaced_revision=$db_revision"
+}
+
+# keep_origin stores two revisions with restored data that has accepted no write, because the record will describe the next data.
+keep_origin() {
+    read_database "$db" && [[ $db_revision == "${record[restored_revision]}" ]] || return 0
+    echo "$db_revision ${record[source_revision]}" >"$data_dir/member/.origin" || true # the disk may be full
+}
+
+# remove_bump MEMBER_DIRECTORY sets db_revision to that of the source, if a recovery has only raised the number.
+remove_bump() {
+    local restored original
+    [[ -f $1/.origin ]] && read -r restored original <"$1/.origin" || return 0
+    [[ $restored != "$db_revision" || ! $original =~ ^[0-9]+$ ]] || db_revision=$original
 }
 
 move_data_aside() {

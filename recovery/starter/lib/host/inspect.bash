@@ -102,7 +102,7 @@ check_data_files() {
 
 # report_other_data lists the databases that recoveries have staged or kept.
 report_other_data() {
-    local file kept kept_revision=0 copy copy_revision=0
+    local file directory kept kept_revision=0 copy copy_revision=0
     if read_database "$data_dir/.staging/member/snap/db"; then
         echo "staged_revision $db_revision"
     fi
@@ -111,8 +111,11 @@ report_other_data() {
         read_database "$file" || db_revision='?' member_names=''
         note "a recovery has kept ${file%/member/snap/db}: revision $db_revision, members ${member_names:-?}," \
             "$(used_mib "$file") MiB, written $(date -u -r "$file" '+%F %T UTC')"
-        if [[ $db_revision != '?' && $file =~ /(before-[^/]*)/member/snap/db$ ]] && ((db_revision > kept_revision)); then
-            kept=${BASH_REMATCH[1]} kept_revision=$db_revision
+        if [[ $db_revision != '?' && $file =~ /(before-[^/]*)/member/snap/db$ ]]; then
+            directory=${BASH_REMATCH[1]}
+            echo "${directory}_revision $db_revision"
+            remove_bump "${file%/snap/db}"
+            ((db_revision <= kept_revision)) || kept=$directory kept_revision=$db_revision
         elif [[ $db_revision != '?' && $file == *.db ]] && ((db_revision > copy_revision)); then
             copy=$file copy_revision=$db_revision
         fi

@@ -36,6 +36,7 @@ prepare_join() {
     edit_settings "$state_file" "$state_edit"
     edit_settings "$members_file" "${members_edit//@MEMBERS@/$1}"
     discard_staged_files
+    keep_origin
     move_data_aside
 }
 

@@ -23,6 +23,6 @@ stop "$all"
 run 1 "$(edited restore.sh 's/ --bump-revision .* --mark-compacted//')" /tmp/snapshot.db
 says 'wrong data: it has revision 3'
 # shellcheck disable=SC2016 # the script expands it
-answers='discard older yes' run 1 "$(edited restore.sh 's/"recovery-\$run_id"/$host/')" /tmp/snapshot.db
+answers='discard yes' run 1 "$(edited restore.sh 's/"recovery-\$run_id"/$host/')" /tmp/snapshot.db
 says 'wrong data: it has the cluster ID'
 at "$all" '! systemctl is-active --quiet etcd'
