@@ -10,7 +10,7 @@
 #
 #   --roll-back         replace the data of a cluster that still serves, because keys were deleted or overwritten
 #   --list              change nothing: show how many keys each backup has, and how many were added, changed and deleted.
-#                       DIRECTORY has the forms of SNAPSHOT. The default is the destination in backup.conf.
+#                       DIRECTORY is a path, s3://BUCKET/PREFIX or HOST:/PATH. The default is the destination in backup.conf.
 #   --prefix PREFIX     with --list, count only the keys that begin with PREFIX
 #   --archive FILE      an archive for empty machines, instead of those next to SNAPSHOT. It has the forms of SNAPSHOT.
 #   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key

@@ -126,6 +126,7 @@ swap_cluster() {
     keeps_staged_data=yes
     step "$*" swap_data "source=$source_id" "hosts=$cluster_hosts" \
         "restored_revision=$restored_revision" "source_revision=$source_revision" "source_ids=$source_ids"
+    show_undo_command # the start or the verification may fail
 }
 
 start_cluster() {

@@ -17,7 +17,9 @@ confirm_rollback() {
     local host text current
     if text=$(describe_split); then die "$text Nothing was rolled back."; fi
     find_current_host "$@"
-    has_data "$current" && ((${seen[$current,data_revision]} >= source_revision)) || return 0
+    has_data "$current" || return 0
+    [[ $asked_revision ]] || confirm_unrelated_source "$current"
+    ((${seen[$current,data_revision]} >= source_revision)) || return 0
 
     if [[ -z $asked_revision ]]; then
         asked_revision=${seen[$current,revision]} asked_history=${seen[$current,history]}
@@ -32,6 +34,13 @@ confirm_rollback() {
             is_given_up["$host"]=yes
         fi
     done
+}
+
+# confirm_unrelated_source HOST. A copy on spare machines has the names and the URLs of production, so is_foreign accepts it.
+confirm_unrelated_source() {
+    ! count_later_writes "$1" >/dev/null || return 0
+    warn "$source_name has a different history than $1. It may be from a copy of this cluster, or from before an earlier recovery."
+    confirm "Do you want to use $source_name, although it may not be a backup of this cluster?" unrelated
 }
 
 # find_current_host HOST... sets current to the one with the newest data, among those that serve if there are any.
@@ -49,14 +58,13 @@ find_current_host() {
 describe_rollback() {
     local count
     if ! count=$(count_later_writes "$1"); then
-        warn "The rollback replaces ALL keys, and the lost writes cannot be counted, because $source_name has a different history than $1." \
-            "It may be from before an earlier recovery, or from a copy of this cluster."
+        warn "The rollback replaces ALL keys, and the lost writes cannot be counted."
     elif ((count == 0)); then
         warn "$source_name has all writes of $1, including any damage. To find an earlier backup, see --list."
     else
-        warn "The rollback discards $(writes "$count"), to ALL keys: $1 has revision ${seen[$1,revision]}, and $source_name has $source_revision."
+        warn "The rollback replaces ALL keys, and discards $(writes "$count"): $1 has revision ${seen[$1,revision]}, and $source_name has $source_revision."
     fi
-    say "  To put back only some keys, answer no, and see fixtures/runbooks/real/undelete-from-backup.sh in firedrill's repository." >&2
+    say "  To put back only some keys, answer no, and see 'Restore only some keys' in runbooks/README.md." >&2
 }
 
 # count_later_writes HOST prints the number of its revisions that the source lacks, without those that a recovery has skipped.

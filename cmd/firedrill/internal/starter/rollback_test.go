@@ -2,7 +2,6 @@ package starter
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -22,7 +21,7 @@ func TestTheRefusalOfAServingClusterNamesTheRollback(t *testing.T) {
 }
 
 func TestARollbackAsksTheSameQuestionsAfterAnInterruption(t *testing.T) {
-	const questions = "^WARNING: The rollback discards 86 writes, to ALL keys[^\n]*\n[^\n]*undelete-from-backup.sh[^\n]*\n" +
+	const questions = "^WARNING: The rollback replaces ALL keys, and discards 86 writes[^\n]*\n[^\n]*Restore only some keys[^\n]*\n" +
 		"asked for discard\n([^\n]*\\.\n)*asked for yes\n$"
 	expectCalls(t, generate(t, "systemd", "data-lost"), rollback, map[string]string{
 		"all serving revision=585; has m2 serving revision=586; ask":   questions,
@@ -49,8 +48,9 @@ func TestARollbackCountsNoRevisionsThatARecoveryHasSkipped(t *testing.T) {
 	expectCalls(t, generate(t, "systemd", "data-lost"), rollback, map[string]string{
 		restored + "record_source_revision=510 'record_source_ids=a1 a2'; ask": "discards 13 writes",
 		restored + "record_source_revision=400 'record_source_ids=a1 a2'; ask": "discards 3 writes",
-		restored + "record_source_revision=510 'record_source_ids=c1 c2'; ask": "cannot be counted.*asked for discard",
-		"all serving revision=501; ask":                                        "discards 1 write,",
+		restored + "record_source_revision=510 'record_source_ids=c1 c2'; ask": "asked for unrelated.*cannot be counted.*asked for discard",
+		"all serving revision=501; ask":                                        "discards 1 write:",
+		"all serving revision=499 member_ids=b1; ask":                          "asked for unrelated.*asked for stop",
 		"all serving revision=500; ask":                                        "including any damage.*asked for discard",
 	})
 }
@@ -85,10 +85,14 @@ func TestARollbackOfOnlyAPrefixIsRefused(t *testing.T) {
 	})
 }
 
-func TestTheSampleThatARollbackNamesExists(t *testing.T) {
-	sample := between(t, generate(t, "systemd", "data-lost").Script, "fixtures/runbooks/real/", " ")
-	if _, err := os.Stat(filepath.Join(strings.TrimSuffix(samples, "fixtures/clusters/"), sample)); err != nil {
-		t.Error(err)
+func TestTheSectionThatARollbackNamesExists(t *testing.T) {
+	page, err := os.ReadFile("../planfile/example/README.md.tmpl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	section := between(t, generate(t, "systemd", "data-lost").Script, "Restore only", "'")
+	if !strings.Contains(string(page), "\n## "+section+"\n") {
+		t.Errorf("the outage page has no section %q", section)
 	}
 }
 
@@ -96,7 +100,7 @@ func TestTheSampleThatARollbackNamesExists(t *testing.T) {
 func TestTheUndoCommandSkipsRestoredDataThatHasNoWrites(t *testing.T) {
 	const swap = `claim_host ann restore.sh; touch proxy; mkdir -p member/snap; echo 586 >"$db"
 		read_database() { db_revision=$(<"$1"); }
-		swap() { mkdir -p .staging/member/snap; echo "$2" >.staging/member/snap/db; stamp=$1 swap_data "restored_revision=$2"; }
+		swap() { mkdir -p .staging/member/snap; echo "$2" >.staging/member/snap/db; stamp=$1 swap_data "restored_revision=$2" >>reports; }
 		swap A 7000; `
 	for writes, want := range map[string]string{":": "before-A 586", `echo 7001 >"$db"`: "before-B 7001"} {
 		got := inDataDir(t, t.TempDir(), swap+writes+`; swap B 8000; printf %s "${record[replaced_directory]} ${record[replaced_revision]}"`)
@@ -104,4 +108,11 @@ func TestTheUndoCommandSkipsRestoredDataThatHasNoWrites(t *testing.T) {
 			t.Errorf("after %q: got %q, want %q", writes, got, want)
 		}
 	}
+}
+
+func TestTheUndoCommandIsShownBeforeEtcdStarts(t *testing.T) {
+	reports := inDataDir(t, t.TempDir(), `claim_host ann restore.sh; touch proxy; mkdir -p {.,.staging}/member/snap
+		read_database() { db_revision=586; }; swap_data restored_revision=7000`)
+	prepare := rollback + `; cluster_hosts=m1 source_id=s; step() { read_report m1; }; echo '` + reports + `' >m1.out`
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{"swap_cluster m1": " --undo m1:before-now\n$"})
 }

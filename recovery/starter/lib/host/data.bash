@@ -69,6 +69,7 @@ swap_data() {
     mv -T "$staged" "$data_dir/member"
     [[ -z $wal_dir ]] || rm -r "$data_dir/member/wal"
     sync "$data_dir" "$data_dir/.staging"
+    report_record | grep ^record_replaced_ || true
 }
 
 # record_replaced_data passes over data that an unfinished run has installed, unless that has accepted writes.

@@ -8,7 +8,7 @@ at m2 'etcdctl put age newer'
 stop m1
 at m2 'etcdctl put age newest'
 run 137 "$(killed_before restore.sh swap_cluster)" --roll-back /tmp/snapshot.db
-says 'discards 3 writes, to ALL'
+says 'discards 3 writes: '
 
 # Only m2 gets the new data.
 # shellcheck disable=SC2016 # the script expands it
@@ -21,5 +21,5 @@ answers=yes run 0 restore.sh --roll-back /tmp/snapshot.db
 says 'which are KEPT'
 [[ $(at m1 'etcdctl get after') ]] || fail "the write after the rollback is lost"
 
-answers='yes stop' run 0 restore.sh --undo "$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output")"
+answers='yes stop' run 0 restore.sh --undo "$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output" | tail -n 1)"
 is_recovered newest

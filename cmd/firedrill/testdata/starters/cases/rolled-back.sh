@@ -36,12 +36,12 @@ has_data "$all" new
 
 before=$(revision)
 at m2 'etcdctl put age newest'
-answers='yes stop' run 0 restore.sh --undo "$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output")"
+answers='yes stop' run 0 restore.sh --undo "$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output" | tail -n 1)"
 (($(count_keys) == 0 && $(revision) > before)) || fail "the rollback is not undone, or the revision has gone back"
 has_data "$all" late
 
 answers='discard yes' run 0 restore.sh --roll-back m1:/srv/early.db
-says 'discards 3 writes, to ALL'
+says 'discards 3 writes: '
 at m1 'etcdctl snapshot save /srv/restored.db' &>/dev/null
 run 0 restore.sh --list --prefix key- m1:/srv
 says ' 100 +100 +0 +0 +m1:/srv/restored.db'
