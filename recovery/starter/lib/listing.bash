@@ -17,7 +17,7 @@ list_backups() {
     for backup in "${backups[@]}"; do
         try_backup "$backup"
         [[ -e $scratch/older.facts ]] || continue
-        [[ -z $last ]] || show_backup "$last" "$scratch/older.keys"
+        [[ -z $last ]] || show_backup_above "$last" "$backup"
         [[ ! -s $scratch/older.keys ]] || has_keys=yes
         mv "$scratch/older.facts" "$scratch/newer.facts"
         mv "$scratch/older.keys" "$scratch/newer.keys"
@@ -33,7 +33,7 @@ list_backups() {
 
 # find_backups [DIRECTORY | FILE...] sets backups, with the newest first. The time in an archive's name outlasts a copy.
 find_backups() {
-    local directory file
+    local directory file files has_archive=''
     if [[ -f ${1:-} ]]; then
         ls -dt -- "$@" >"$scratch/listing" || die "--list takes one directory, or files on this machine"
         directory=''
@@ -45,15 +45,34 @@ find_backups() {
         fetch_listing "${directory%/}"
     fi
 
-    while IFS='' read -r file; do
-        if parse_archive_name "${file##*/}"; then
-            echo "$archive_time $directory$file"
-        elif [[ -z $directory || $file != .* ]]; then
-            echo "0 $directory$file"
+    mapfile -t files <"$scratch/listing"
+    for file in "${files[@]}"; do ! parse_archive_name "${file##*/}" || has_archive=yes; done
+    : >"$scratch/times"
+    for file in "${files[@]}"; do
+        [[ -z $directory || $file != .* ]] || continue
+        if ! parse_archive_name "${file##*/}"; then
+            archive_time=0 # without archives, the listing is in order
+            [[ -z $has_archive ]] || read_modification_time "$directory$file"
         fi
-    done <"$scratch/listing" | LC_ALL=C sort -srk 1,1 | cut -d ' ' -f 2- >"$scratch/backups"
+        echo "$archive_time $directory$file" >>"$scratch/times"
+    done
+    LC_ALL=C sort -srk 1,1 "$scratch/times" | cut -d ' ' -f 2- >"$scratch/backups"
     mapfile -t backups <"$scratch/backups"
     ((${#backups[@]})) || die "$directory has no backups"
+}
+
+# read_modification_time FILE sets archive_time. aws prints local times.
+read_modification_time() {
+    local format=+%Y%m%dT%H%M%SZ
+    if [[ $1 == s3://* ]]; then
+        TZ=UTC0 run_aws s3 ls "$1" || die "cannot list $1"
+        archive_time=$(awk '$1 != "PRE" { gsub(/[-:]/, ""); print $1 "T" $2 "Z"; exit }' "$scratch/aws-output") # longer names follow
+    elif is_on_host "$1"; then
+        read_on_host "$1" "$scratch/time" date -u "$format" -r
+        archive_time=$(<"$scratch/time")
+    else
+        archive_time=$(date -u -r "$1" "$format" 2>/dev/null) || archive_time=0
+    fi
 }
 
 # find_destination sets directory to where backup.sh stores its archives. This machine may not have mounted that storage.
@@ -106,6 +125,22 @@ read_backup() (
     [[ -z $counts_keys ]] || print_keys "$snapshot" "$key_prefix" >"$scratch/older.keys" || die "its database is damaged"
     echo "$source_revision $snapshot_time" >"$scratch/older.facts"
 )
+
+# show_backup_above NAME OLDER_NAME compares the two only if the second can be an earlier state of the first.
+show_backup_above() {
+    local revision older_revision cluster='' archive_time archive_cluster archive_host
+    read -r revision _ <"$scratch/newer.facts"
+    read -r older_revision _ <"$scratch/older.facts"
+    ! parse_archive_name "${1##*/}" || cluster=$archive_cluster
+    if [[ $cluster ]] && parse_archive_name "${2##*/}" && [[ $archive_cluster && $archive_cluster != "$cluster" ]]; then
+        show_backup "$1"
+        echo "The cluster ID changes here, as after a recovery, or if a copy writes to the same place."
+    elif ((older_revision > revision)); then
+        show_backup "$1"
+    else
+        show_backup "$1" "$scratch/older.keys"
+    fi
+}
 
 # show_backup NAME [OLDER_KEYS] prints the row of the backup in $scratch/newer.*.
 show_backup() {

@@ -122,6 +122,18 @@ func TestTheListOrdersArchivesByTheirNames(t *testing.T) {
 	})
 }
 
+func TestTheListComparesOnlyABackupWithAnEarlierOneOfItsCluster(t *testing.T) {
+	t.Parallel()
+	prepare := `mkdir store; from=` + backupsOfADeletion(t) + `
+		archive() { cp "$from/$1" "store/etcd-20300101T$2-00000000000000$3-m1.tar.age"; }; find_key() { :; }`
+	const list = "; run_script --list store"
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"archive a.db 120000Z a1; cp -p $from/b.db store" + list:  `18:00:00 +10 +4 +3 +0 +3 +store/b.db\n\S+ 12:00:00`,
+		"archive a.db 200000Z a1; cp -p $from/b.db store" + list:  `20:00:00 +6 +4 +- +- +- `,
+		"archive a.db 120000Z a1; archive b.db 180000Z b1" + list: `18:00:00 +10 +4 +- +- +- [^\n]*\n[^\n]*cluster ID changes`,
+	})
+}
+
 func TestTheListReadsTheDatabaseOfARestoredCluster(t *testing.T) {
 	t.Parallel()
 	dir := backupsOfADeletion(t)
