@@ -280,7 +280,7 @@ func TestOnlyARestoreMayLoseKubernetesObjects(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := disaster == "data-lost"
+		want := disaster == "data-lost" || disaster == "prefix-deleted"
 		if got := slices.Contains(r.AcceptHazards, "objects-kept"); got != want {
 			t.Errorf("%s accepts objects-kept: got %t, want %t", disaster, got, want)
 		}
