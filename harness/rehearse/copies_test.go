@@ -60,6 +60,13 @@ func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) 
 			files:     []stored{archive(original, time.Hour), history(original, spare, 4*oneDay, time.Hour), history(original, machine, 90*oneDay, 5*oneDay)},
 			isAssumed: true,
 		},
+		"the name of a different host is the end of this one's": {
+			files: []stored{
+				{strings.Replace(archive(original, time.Hour).name, "m1", "dr-m1", 1), time.Hour, archive(original, 0).content},
+				{strings.Replace(history(original, spare, oneDay, 0).name, "m1", "dr-m1", 1), time.Second, nil},
+				history(original, machine, 2*oneDay, 2*time.Hour),
+			},
+		},
 		"a recovery": {
 			files:     []stored{archive(restored, time.Hour), archive(restored, 3*oneDay), archive(original, 4*oneDay)},
 			isAssumed: true,

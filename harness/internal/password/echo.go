@@ -12,6 +12,8 @@ var (
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
+	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
+	escapedQuote = lazyregexp.New(`'\\''|[ =(]\$'(?:\\.|[^'\\])*'`)
 )
 
 // echoFilter masks the assignments that `set -x` prints, because the output does not show whether they come from a sourced file.
@@ -36,7 +38,7 @@ func withoutEchoedValues(output string) string {
 func (f *echoFilter) line(line string) string {
 	text := strings.TrimRight(line, "\r\n")
 	lineBreak := line[len(text):]
-	withoutEscapes := strings.ReplaceAll(text, `'\''`, "")
+	withoutEscapes := escapedQuote.ReplaceAllString(text, "")
 	togglesQuote := strings.Count(withoutEscapes, "'")%2 == 1
 	if f.inValue {
 		f.inValue = !togglesQuote

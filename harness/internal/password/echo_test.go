@@ -44,3 +44,10 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		}
 	}
 }
+
+func TestAValueWithEscapesDoesNotHideTheNextLine(t *testing.T) {
+	got := withoutEchoedValues(`+ msg=$'\E[31mCan\'t connect '` + "\nerror: no route to host\n")
+	if want := "+ msg=" + mask + "\nerror: no route to host\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
