@@ -2,6 +2,7 @@ package reports
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
@@ -9,8 +10,8 @@ import (
 // RestoredBackup describes the backup from which a drill has recovered. `firedrill status` compares it with a rehearsed one.
 type RestoredBackup struct {
 	Name string `json:"name"` // as in Report.Backups
-	// Packed has the layers of each file in which the recovery could find it, as in harness.BackupFile. "" is a plain snapshot. It
-	// is absent if the files are not known.
+	// Packed has the layers of the file that the recovery has read, as in harness.BackupFile. "" is a plain snapshot. It has
+	// several entries if the evidence does not show which file that was, and is absent if the files are not known.
 	Packed   []string `json:"packed,omitempty"`
 	Auth     bool     `json:"auth,omitempty"`      // etcd's authentication was enabled
 	PeerURLs []string `json:"peer_urls,omitempty"` // of its members
@@ -26,7 +27,7 @@ func restoredOf(ev *harness.Evidence, loss *harness.Loss) *RestoredBackup {
 		return nil
 	}
 
-	restored := &RestoredBackup{Name: b.Name, Packed: packingsOf(ev.BackupJob, b), Auth: ev.Login != nil}
+	restored := &RestoredBackup{Name: b.Name, Packed: packingsOf(ev, b), Auth: ev.Login != nil}
 	for _, view := range ev.Before {
 		for _, m := range view.Members {
 			restored.PeerURLs = append(restored.PeerURLs, m.PeerURLs...)
@@ -37,14 +38,31 @@ func restoredOf(ev *harness.Evidence, loss *harness.Loss) *RestoredBackup {
 	return restored
 }
 
-func packingsOf(job *harness.BackupJobRecord, b *harness.Backup) (packings []string) {
-	if job == nil {
+// packingsOf returns the packings of the files with this backup that the recovery has used, or else of all that it could find.
+func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
+	if ev.BackupJob == nil {
 		return []string{""}
 	}
-	for _, f := range job.Remaining() {
-		if (f.Revision == b.Revision || f.Revision == 0) && !slices.Contains(packings, f.Packed) {
-			packings = append(packings, f.Packed)
+
+	var all, used []string
+	for _, f := range ev.BackupJob.Remaining() {
+		if f.Revision != b.Revision && f.Revision != 0 {
+			continue
+		}
+		all = append(all, f.Packed)
+		if slices.ContainsFunc(ev.Calls, func(c harness.StepCall) bool { return usesFile(c, f.Path) }) {
+			used = append(used, f.Packed)
 		}
 	}
-	return packings
+	if len(used) == 0 {
+		used = all
+	}
+	slices.Sort(used)
+	return slices.Compact(used)
+}
+
+// usesFile requires the whole path, because the unpacked copy of one file often has the name of a different one.
+func usesFile(c harness.StepCall, path string) bool {
+	isFile := func(arg string) bool { return arg == path || strings.HasSuffix(arg, ":"+path) }
+	return c.Action != harness.ActionIdle && slices.ContainsFunc(c.Args, isFile)
 }
