@@ -4,9 +4,9 @@ import "fmt"
 
 // modelBackup is the backup that a drill or a rehearsal has restored.
 type modelBackup struct {
-	packing, etcd string
-	hasAuth       bool
-	mebibytes     int64
+	packing, etcd, peerURL string
+	hasAuth                bool
+	mebibytes              int64
 }
 
 // modelRun is a completed run of one row.
@@ -16,7 +16,8 @@ type modelRun struct {
 	seconds   int // its recovery time
 	isBroken  bool
 	isDeleted bool
-	backup    modelBackup
+	backup    modelBackup // zero: the drill has restored none
+	nodesEtcd string      // the minor version of the nodes
 	dir       string
 }
 
@@ -63,11 +64,15 @@ func (m *readinessModel) state(row string) string {
 	return "passed"
 }
 
-// isOfProduction reports whether the drill has restored a backup like the rehearsed one, and at least about as large.
+// isOfProduction reports whether the drill has restored a backup like the rehearsed one, and at least about as large,
+// with the etcd of the nodes.
 func (m *readinessModel) isOfProduction() bool {
 	drilled, rehearsed := m.deciding("data-lost").backup, m.deciding("rehearsal").backup
 	isAsLarge := rehearsed.mebibytes < 16 || drilled.mebibytes*5/4 >= rehearsed.mebibytes
-	return isAsLarge && drilled.packing == rehearsed.packing && drilled.hasAuth == rehearsed.hasAuth && drilled.etcd == rehearsed.etcd
+	hasRestored := drilled != modelBackup{}
+	hasNodesEtcd := drilled.etcd == m.deciding("data-lost").nodesEtcd
+	drilled.mebibytes = rehearsed.mebibytes // all else must be equal
+	return hasRestored && hasNodesEtcd && isAsLarge && drilled == rehearsed
 }
 
 func (m *readinessModel) answer() (word string, code int) {

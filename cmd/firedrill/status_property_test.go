@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -20,11 +21,15 @@ type modelApp struct {
 	model  readinessModel
 	random *rand.Rand
 	backup modelBackup // of the next run
+
+	nodesEtcd    string // "": that of the drill
+	skipsRestore bool   // the next drill recovers without a backup
 }
 
 // modelBackups each differ from the first in one respect.
 var modelBackups = []modelBackup{
-	{"", "3.7", false, 1}, {"gzip", "3.7", false, 1}, {"", "3.6", false, 1}, {"", "3.7", true, 1}, {"", "3.7", false, 12}, {"", "3.7", false, 100},
+	{"", "3.7", "m1", false, 1}, {"gzip", "3.7", "m1", false, 1}, {"", "3.6", "m1", false, 1}, {"", "3.7", "m1", true, 1},
+	{"", "3.7", "m1", false, 12}, {"", "3.7", "m1", false, 100},
 }
 
 func TestStatusAndRecordAgreeWithTheModel(t *testing.T) {
@@ -53,6 +58,14 @@ func TestStatusAndRecordAgreeWithTheModel(t *testing.T) {
 				s.runRow("quota-exceeded", false)
 				s.compare()
 			}
+
+			s.backup = modelBackups[0]
+			s.runRow("rehearsal", false)
+			[]func(){ // only the drill changes
+				func() { s.backup.peerURL = "staging" }, func() { s.nodesEtcd = "3.5" }, func() { s.skipsRestore = true },
+			}[seed]()
+			s.runRow("data-lost", false)
+			s.same("the answer", s.compare()[0], "NOT PROVEN")
 		})
 	}
 	if len(seen) < 9 && !t.Failed() {
@@ -115,11 +128,20 @@ func (s *modelApp) step() {
 func (s *modelApp) runRow(row string, isBroken bool) {
 	m := &s.model
 	run := &modelRun{inputs: m.inputs(row), day: m.day, seconds: []int{10, 10, 10, 30}[s.random.IntN(4)], isBroken: isBroken, backup: s.backup}
+	run.nodesEtcd = cmp.Or(s.nodesEtcd, s.backup.etcd)
+	if s.skipsRestore {
+		run.backup = modelBackup{}
+	}
 	s.change = func(r *reports.Report) {
-		r.EtcdVersion = run.backup.etcd + ".1"
+		r.EtcdVersion = s.backup.etcd + ".1"
+		if run.nodesEtcd != s.backup.etcd {
+			r.VersionMismatch = &reports.VersionMismatch{Drill: r.EtcdVersion, Nodes: run.nodesEtcd + ".1"}
+		}
 		r.Backups = []reports.Backup{{Bytes: run.backup.mebibytes << 20}}
-		if r.Restored != nil {
-			r.Restored = &reports.RestoredBackup{Packed: []string{run.backup.packing}, Auth: run.backup.hasAuth}
+		if s.skipsRestore {
+			r.Restored = nil
+		} else if r.Restored != nil {
+			r.Restored = &reports.RestoredBackup{Packed: []string{run.backup.packing}, Auth: run.backup.hasAuth, PeerURLs: []string{run.backup.peerURL}}
 		}
 		r.Phases.Outage = int64(run.seconds) * 1000
 		if isBroken {
@@ -131,6 +153,8 @@ func (s *modelApp) runRow(row string, isBroken bool) {
 		r.Source.Packed = run.backup.packing
 		r.Source.Bytes = run.backup.mebibytes << 20
 		r.Snapshot = &reports.RehearsedFile{Auth: run.backup.hasAuth, ClusterVersion: run.backup.etcd + ".0"}
+		r.Snapshot.TakenOf = []string{"m1"}
+		r.Snapshot.PeerURLs = []string{run.backup.peerURL}
 		r.Phases.Recovered = int64(run.seconds) * 1000
 	}
 	writeInput(s.t, "backups/newest.db", map[bool]string{false: "whole", true: "truncated"}[isBroken])

@@ -1,6 +1,13 @@
 package main
 
-import "testing"
+import (
+	"testing"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
 
 func TestAPlanForAnOldEtcdIsNotProven(t *testing.T) {
 	const unwritten = "never run data-lost: write runbooks/restore.sh, because no starter runbook fits"
@@ -21,4 +28,17 @@ func TestAPlanForAnOldEtcdIsNotProven(t *testing.T) {
 			p.call("status", exitInconclusive, "next: firedrill test")
 		})
 	}
+}
+
+func TestAClusterDiffCountsWhileNoRunbookIsWritten(t *testing.T) {
+	s := newStatusApp(t)
+	writeInput(t, "cluster/cluster.yaml", "etcd-version: 3.3.25\n")
+	writeInput(t, planfile.Name, "{cluster: ./cluster, disasters: {data-lost: {runbook: runbooks/unwritten.sh}}}")
+	checksum, err := drill.ClusterChecksum("cluster")
+	s.must(err)
+	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: time.Now(), Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksum}))
+	s.call("status", exitInconclusive, "no starter runbook fits", "passed 0m ago cluster diff")
+
+	writeInput(t, "cluster/cluster.yaml", "etcd-version: 3.3.26\n")
+	s.call("status", exitInconclusive, "changed since 0m ago cluster diff")
 }
