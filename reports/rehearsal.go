@@ -82,6 +82,7 @@ type RehearsedSource struct {
 	Bytes    int64      `json:"bytes,omitempty"`
 	SHA256   string     `json:"sha256,omitempty"` // of the whole file, in hex
 	Packed   string     `json:"packed,omitempty"` // enclosing formats, outermost first, as in "gzip, tar"; Bytes is the extracted size
+	Cipher   string     `json:"cipher,omitempty"` // of the layer "command", as dataset.CipherOf names it; absent if it was not observed
 	Taken    *time.Time `json:"taken,omitempty"`  // when it was last modified, which a copy or a touch renews
 	Age      *int64     `json:"age_s,omitempty"`  // at the start of the rehearsal; negative if Taken is in the future
 	Deltas   int        `json:"deltas,omitempty"` // Gardener's deltas that follow the snapshot; they are not applied

@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -155,7 +153,7 @@ func (a *app) defaultSizes(ctx context.Context, o *policyOptions, cluster drill.
 	return nil
 }
 
-// rehearsedSize returns the size of the last rehearsed backup of a plan, or 0.
+// rehearsedSize returns the size of the rehearsed backup that counts for the status of a plan, or 0.
 func (a *app) rehearsedSize(ctx context.Context, planFile string) policy.Size {
 	if planFile == "" || !exists(defaultRunsDir) {
 		return 0
@@ -165,8 +163,15 @@ func (a *app) rehearsedSize(ctx context.Context, planFile string) policy.Size {
 	if err := stored.Open(ctx); err != nil { // status reports it
 		return 0
 	}
-	plan := status.Plan{Path: planFile, Backups: locationOf(a.nearbyPlan(planFile), planfile.Backups)}
-	return plan.RehearsedSize(stored)
+	if !slices.ContainsFunc(stored.Runs, func(run *results.Run) bool { return run.Rehearsal != nil }) {
+		return 0
+	}
+	plan, err := a.statusPlan(planFile)
+	if err != nil { // status reports it
+		return 0
+	}
+	size, _ := plan.RehearsedSize(ctx, stored, a.today()) // 0 after an error, which status reports
+	return size
 }
 
 // applySchedule defaults the interval to the schedule of the cluster's backup job. If the user's interval differs from the

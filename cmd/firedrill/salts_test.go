@@ -186,7 +186,9 @@ func TestNoCommandStoresAChecksumThatConfirmsAPassword(t *testing.T) {
 	t.Run("rehearse", func(t *testing.T) {
 		s, _ := newSecretApp(t, "", planfile.Name)
 		got := s.confirming("rehearse", func(password string) {
-			writeInput(t, planfile.Name, smallPlan+"rehearse: {decrypt-command: 'openssl enc -d -pass pass:"+password+"'}\n")
+			writeInput(t, planfile.Name, smallPlan+"rehearse: {verify: ./verify.sh}\n")
+			writeInput(t, "verify.sh", "#!/bin/sh\nDB_PASSWORD="+password+"\n")
+			s.must(os.Chmod("verify.sh", 0o700))
 		})
 		if len(got) > 0 {
 			t.Errorf("got the checksums %v on both machines, want none", got)
@@ -216,6 +218,11 @@ func TestOnlyAFlagWithAPasswordNeedsThePrivateSalt(t *testing.T) {
 	}
 
 	s.same("exit code", s.execute(t.Context(), "rehearse", "--decrypt-command", "openssl enc -d -pass pass:Summer25"), "0")
+	if exists(s.saltFile) {
+		t.Error("got a private salt for a command that no checksum covers, want none")
+	}
+
+	s.call("run data-lost --cluster ./cluster --runbook runbooks/restore.sh --arg=--password=Summer25", exitHeld)
 	if !exists(s.saltFile) {
 		t.Error("got no private salt for a password in a flag, want one")
 	}

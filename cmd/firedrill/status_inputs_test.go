@@ -30,7 +30,7 @@ var changedValues = map[string]string{
 	"etcd-arg": "--snapshot-count=9", "preload-keys": "9", "preload-from": "sample-backup.db", "writers": "9", "rate": "9", "value-size": "99",
 	"maintenance": "9s", "kubernetes": "true", "kubernetes-bin": "x", "kubernetes-version": "1.33.1",
 	"retention-count": "9", "retention-age": "99h", "value-sizes": "99", "disaster": "quorum-lost",
-	"s3-endpoint": "http://127.0.0.1:9", "verify": "./x", "pick": "random", "decrypt-command": "x", "max-unpacked": "9GiB",
+	"s3-endpoint": "http://127.0.0.1:9", "verify": "./x", "pick": "random", "max-unpacked": "9GiB",
 	"user": "x", "encryption-config": "x", "token-file": "x",
 }
 

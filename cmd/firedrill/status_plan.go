@@ -65,6 +65,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		p.WithoutRunbook = except(p.WithoutRunbook, []string{d.Name})
 	}
 	p.IsImported = cluster.IsImported()
+	p.HasJob = cluster.Job != ""
 	p.HasStarterJob = cluster.HasStarterJob()
 	p.MemberNames = cluster.MemberNames()
 	if err := a.forParsing().addPlannedRehearsal(p, plan); err != nil {

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -57,22 +59,86 @@ func TestReadyNeedsADrillWithTheBackupsPacking(t *testing.T) {
 	s.followNext("firedrill test")
 
 	s.rehearseBackup(func(*reports.Rehearsal) {})
-	s.expectDifference("your backup is a plain snapshot", "packed (gzip)")
+	s.expectDifference("your backup is a plain snapshot", "packed (gzip)", "point `backups`", "agree with the nodes")
+	s.same("the advice asks for a job", strings.Contains(s.stdout.String(), "name your job"), "false")
+	s.addStandInJob("")
+	s.followNext("firedrill test")
+}
+
+func TestReadyAfterBackupsPointToTheJobsDestination(t *testing.T) {
+	s := newReadyApp(t)
+	s.addStandInJob("gzip")
+	s.call("test", exitHeld)
+	s.rehearseBackup(func(*reports.Rehearsal) {})
+	s.expectDifference("point `backups`")
+
+	writeInput(t, "packed/newest.db", "whole")
+	s.edit("./backups", "./packed")
+	s.changeRehearsal = func(r *reports.Rehearsal) {
+		r.Source.Packed = "gzip"
+		r.Snapshot = &reports.RehearsedFile{}
+	}
+	s.followNext("firedrill rehearse")
+}
+
+func TestReadyNeedsToKnowWhichFileTheRunbookRead(t *testing.T) {
+	s := newReadyApp(t)
+	s.addStandInJob("", "gzip")
+	s.call("test", exitHeld)
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Packed = "gzip" })
+	s.expectDifference("does not show which of them the runbook read", "leaves only")
+
+	s.addStandInJob("gzip")
+	s.followNext("firedrill test")
 }
 
 func TestReadyWithAnEncryptedBackup(t *testing.T) {
+	const same, differs = "", "no drill gave the runbook such a file"
+	const assumesCipher, assumesContent = "assumed: the drill's backup had the same cipher", "assumed: inside its encryption"
 	s := newReadyApp(t)
-	s.addStandInJob("encrypted, tar")
-	s.call("test", exitHeld)
-	for packed, code := range map[string]int{"age, tar": exitHeld, "command, tar": exitHeld, "tar": exitInconclusive, "age, gzip, tar": exitInconclusive} {
-		s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Packed = packed })
-		s.call("status", code)
+	for drilled, rehearsals := range map[string][]struct{ packed, cipher, want string }{
+		"age, tar": {
+			{"age, tar", "", same}, {"tar", "", differs}, {"age, gzip, tar", "", differs},
+			{"command, tar", "gpg", differs}, {"command, tar", "unknown", differs},
+			{"command, tar", "age", assumesContent}, {"command, tar", "", assumesCipher},
+		},
+		"gpg, gzip":      {{"command", "gpg", assumesContent}, {"age, gzip", "", differs}},
+		"tar, gpg":       {{"tar, command", "gpg", assumesContent}, {"command", "gpg", differs}},
+		"unknown":        {{"command", "unknown", assumesCipher}},
+		"gzip":           {{"command, gzip", "", differs}},
+		"encrypted, tar": {{"age, tar", "", assumesCipher}, {"tar, command", "gpg", assumesCipher}, {"tar", "", differs}}, // of a release
+	} {
+		s.addStandInJob(drilled)
+		s.call("test", exitHeld)
+		for _, c := range rehearsals {
+			t.Logf("the drill: %s; the rehearsal: %+v", drilled, c)
+			s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Packed, r.Source.Cipher = c.packed, c.cipher })
+			if c.want == differs {
+				s.call("status", exitInconclusive, differs)
+				continue
+			}
+			s.call("status", exitHeld, c.want)
+			s.same("something is assumed", strings.Contains(s.stdout.String(), "assumed:"), fmt.Sprint(c.want != same))
+		}
 	}
+}
 
-	s.addStandInJob("", "encrypted, gzip")
+func TestReadyNeedsADrillWithTheBackupsCipher(t *testing.T) {
+	s := newReadyApp(t)
+	s.addStandInJob("age, tar")
 	s.call("test", exitHeld)
-	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Packed = "age, gzip" })
-	s.call("status", exitHeld, "assumed: the runbook can read each")
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Packed, r.Source.Cipher = "command, tar", "gpg" })
+	s.expectDifference("your backup is packed (gpg, tar)", "packed (age, tar)", "agree with the nodes")
+
+	s.addStandInJob("gpg, tar")
+	s.followNext("firedrill test")
+}
+
+func TestAColleaguesDecryptCommandCounts(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("rto:", "rehearse: {decrypt-command: age -d -i team.key}\nrto:")
+	s.same("exit code", s.execute(t.Context(), "rehearse", "--decrypt-command", "age -d -i own.key"), "0")
+	s.call("status", exitHeld)
 }
 
 func TestReadyNeedsADrillWithTheBackupsAuthentication(t *testing.T) {
@@ -86,6 +152,10 @@ func TestReadyNeedsADrillWithTheBackupsAuthentication(t *testing.T) {
 
 	s.rehearseBackup(func(*reports.Rehearsal) {})
 	s.expectDifference("your backup has no authentication", "`auth: none`")
+
+	writeInput(t, "cluster/cluster.yaml", "auth: none\n")
+	s.change = func(*reports.Report) {}
+	s.followNext("firedrill test")
 }
 
 // In these two tests, production has the built-in etcd, because the advice would download any other version.
@@ -123,7 +193,38 @@ func TestReadyNeedsABackupWithTheClustersPeerURLs(t *testing.T) {
 	s.rehearseBackup(func(r *reports.Rehearsal) { r.Snapshot.PeerURLs = []string{"http://staging-1:2380"} })
 	s.expectDifference("your backup has members at http://staging-1:2380", "`backups`")
 
+	writeInput(t, "production/newest.db", "whole")
+	s.edit("./backups", "./production")
 	s.rehearseBackup(func(r *reports.Rehearsal) { r.Snapshot.PeerURLs = []string{"http://m2:2380", "http://m4:2380"} })
+	s.call("status", exitHeld)
+}
+
+// newAppWithOtherPeerURLs has a cluster directory with the members' real names, and with other ports than production.
+func newAppWithOtherPeerURLs(t *testing.T) *statusApp {
+	s := newReadyApp(t)
+	s.change = func(r *reports.Report) {
+		_, rest, _ := strings.Cut(fileText(t, "cluster/m1/etc/default/etcd"), "ETCD_INITIAL_ADVERTISE_PEER_URLS=")
+		r.Restored.PeerURLs = strings.Fields(rest)[:1]
+	}
+	s.call("test", exitHeld)
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Snapshot.PeerURLs = []string{"http://m1:2390", "https://m1:2390"} })
+	s.expectDifference("initial-advertise-peer-urls")
+	return s
+}
+
+func TestReadyAfterThePeerURLsAreCorrected(t *testing.T) {
+	s := newAppWithOtherPeerURLs(t)
+	for _, host := range []string{"m1", "m2", "m3"} {
+		file := "cluster/" + host + "/etc/default/etcd"
+		writeInput(t, file, strings.ReplaceAll(fileText(t, file), ":2380", ":2390"))
+	}
+	s.followNext("firedrill test")
+}
+
+func TestAnExpectedMemberReplacesThePeerURLs(t *testing.T) {
+	s := newAppWithOtherPeerURLs(t)
+	s.edit("rto:", "rehearse: {expect-member: m1}\nrto:")
+	s.call("rehearse", exitHeld)
 	s.call("status", exitHeld)
 }
 
@@ -132,7 +233,7 @@ func TestReadyNeedsADrillThatRestoredABackup(t *testing.T) {
 	for _, disaster := range []string{"quota-exceeded", "quorum-lost"} {
 		writeInput(t, planfile.Name, strings.Replace(smallPlan, "data-lost", disaster, 1))
 		s.call("test", exitHeld)
-		s.expectDifference("no runbook restores a backup", "data-lost", "firedrill runbook new data-lost")
+		s.expectDifference("no runbook restores a backup", "data-lost", "firedrill runbook new data-lost", "current; no runbook restores a backup")
 	}
 
 	s.call("runbook new data-lost runbooks/from-backup.sh --cluster ./cluster", exitHeld)
@@ -170,6 +271,52 @@ func TestReadyNeedsARestoreOfTheBackupsSize(t *testing.T) {
 			s.call("status", exitHeld)
 		})
 	}
+}
+
+func TestTheSizeIsThatOfTheDecidingRehearsal(t *testing.T) {
+	s := newReadyApp(t)
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Bytes = 1 << 30 })
+	s.changeRehearsal = func(r *reports.Rehearsal) {
+		r.Source.Bytes = 1 << 20
+		r.Snapshot = &reports.RehearsedFile{}
+	}
+	s.call("rehearse --pick random", exitHeld)
+	s.call("status", exitInconclusive, "not measured at 1.0 GiB")
+	s.call("policy --dry-run", exitHeld, "sizes 1.0 GiB")
+}
+
+func TestReadyAfterTheSizesAreRemoved(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("24h", "24h, sizes: [7MiB]")
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Bytes = 16 << 20 })
+	s.call("status", exitInconclusive, "remove `sizes`")
+
+	s.edit(", sizes: [7MiB]", "")
+	s.followNext("firedrill policy")
+}
+
+func TestReadyAfterALargerSnapshotIsPreloaded(t *testing.T) {
+	s := newReadyApp(t)
+	s.edit("24h", "24h, preload-from: sample-backup.db")
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Bytes = 16 << 20 })
+	s.call("policy --out firedrill-runs/small", exitHeld)
+	s.call("status", exitInconclusive, "`preload-from` in firedrill.yaml must name a snapshot of about that size")
+
+	_, err := dataset.Write(t.Context(), "large.db", dataset.Spec{Keys: 32, ValueSize: 512 << 10})
+	s.must(err)
+	s.edit("sample-backup.db", "large.db")
+	s.followNext("firedrill policy")
+}
+
+func TestPolicyFollowsTheRehearsalInANewPlan(t *testing.T) {
+	s := newStatusApp(t)
+	s.call("cluster new ours/nodes", exitHeld)
+	t.Chdir("ours")
+	s.call("init --cluster ./nodes", exitHeld)
+	writeInput(t, "backups/newest.db", "whole")
+	s.edit("# backups: s3://BUCKET/PREFIX", "backups: ./backups")
+	s.rehearseBackup(func(r *reports.Rehearsal) { r.Source.Bytes = 1 << 30 })
+	s.call("policy --dry-run --interval 24h", exitHeld, "sizes 1.0 GiB", "according to the last rehearsal")
 }
 
 func TestStatusNamesTheSizeThatPolicyCannotSee(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -73,6 +74,9 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	r.report.Phases.Fetch = milliseconds(r.seen.fetched - copied.Verify)
 	r.report.Phases.Verify = milliseconds(copied.Verify)
 	r.say(harness.StepEvent, "", "fetched and verified %s", words.Bytes(copied.Bytes))
+	if slices.Contains(strings.Split(copied.Packed, ", "), "command") {
+		r.report.Source.Cipher = r.observeCipher(ctx, source)
+	}
 	return nil
 }
 

@@ -20,6 +20,7 @@ var exemptions = []struct {
 	{Policy, "name repeat time-scale", "they change how a sweep is run, but not the restore that it measures"},
 	{Rehearse, "max-result-age max-age max-restore-time min-keys expect-member expect-key skip-hash-check members etcd-version", evaluated},
 	{Rehearse, "age-identity", "each user keeps the key at their own path, and a wrong key fails the rehearsal"},
+	{Rehearse, "decrypt-command", "it has the path of each user's key, and the cipher of the backup is compared instead"},
 	{Rehearse, "no-keys", "it only shortens the report"},
 }
 

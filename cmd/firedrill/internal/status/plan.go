@@ -30,6 +30,7 @@ type Plan struct {
 	Cluster         Location
 	ClusterChecksum string   // set only if a runbook is unwritten, because Inputs may then be empty
 	IsImported      bool     // the cluster is a copy of real nodes
+	HasJob          bool     // it names a backup job
 	HasStarterJob   bool     // its backup job is not from the nodes, which may lack it
 	MemberNames     []string // nil for a built-in cluster
 
@@ -55,7 +56,7 @@ type Plan struct {
 	RTO         time.Duration
 	SweepInputs Inputs
 
-	hasRehearsedSize bool // Size is that of the last rehearsed backup
+	hasRehearsedSize bool // Size is that of the rehearsed backup
 }
 
 // Location is the cluster or the backups of a plan.

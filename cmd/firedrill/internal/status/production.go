@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -36,7 +35,7 @@ func (s *Status) compareWithProduction() {
 	for i, r := range restores {
 		if found := s.plan.differences(r, backup); i == 0 || len(found) < len(s.Differences) {
 			s.Differences = found
-			s.assumedOfRestore = r.assumption()
+			s.assumedOfRestore = r.assumption(backup)
 		}
 	}
 }
@@ -67,16 +66,6 @@ func hasDataOfBackup(r *reports.Report) bool {
 	return (r.Scenario == "data-lost" && r.Complication == nil) || slices.ContainsFunc(r.Backups, isRecovered)
 }
 
-func (r restore) assumption() string {
-	switch {
-	case r.backup == nil, len(r.backup.Packed) == 0:
-		return "the drill's backup was like yours; its result does not describe it"
-	case len(r.backup.Packed) > 1:
-		return "the runbook can read each of the formats that the backup job writes"
-	}
-	return ""
-}
-
 // differences compares a restore with the nodes, and with a rehearsed backup, which may be nil.
 func (p *Plan) differences(r restore, rehearsed *reports.Rehearsal) []Row {
 	var file *reports.RehearsedFile
@@ -86,7 +75,7 @@ func (p *Plan) differences(r restore, rehearsed *reports.Rehearsal) []Row {
 
 	rows := []Row{p.compareEtcd(r.drill, file)}
 	if file != nil && r.backup != nil {
-		rows = append(rows, p.comparePacking(r.backup, rehearsed.Source.Packed), p.compareAuth(r.backup, file), p.comparePeerURLs(r.backup, file))
+		rows = append(rows, p.comparePacking(r.backup, rehearsed.Source), p.compareAuth(r.backup, file), p.comparePeerURLs(r.backup, file))
 	}
 	return slices.DeleteFunc(rows, func(row Row) bool { return row.Name == "" })
 }
@@ -95,9 +84,11 @@ func difference(name, detail, advice string) Row {
 	return Row{Name: name, State: Inconclusive, Detail: detail, Advice: advice}
 }
 
+const noRestore = "no runbook restores a backup"
+
 func (p *Plan) missingRestore() Row {
 	create := "firedrill runbook new data-lost runbooks/from-backup.sh --cluster " + words.Quote(p.Cluster.Path)
-	return difference("restore", "no runbook restores a backup",
+	return difference("restore", noRestore,
 		fmt.Sprintf("add the disaster data-lost to %s; `%s` writes a runbook for it", p.Path, create))
 }
 
@@ -120,34 +111,6 @@ func (p *Plan) compareEtcd(drill *reports.Report, file *reports.RehearsedFile) R
 		fmt.Sprintf("write your nodes' `etcd-version` into %s, and %s; after an upgrade, rehearse a new backup instead", p.settingsFile(), choose))
 }
 
-func (p *Plan) comparePacking(backup *reports.RestoredBackup, packed string) Row {
-	packed = withoutCipher(packed)
-	if len(backup.Packed) == 0 || slices.ContainsFunc(backup.Packed, func(other string) bool { return withoutCipher(other) == packed }) {
-		return Row{}
-	}
-	return difference("packing",
-		fmt.Sprintf("your backup is %s, but no drill gave the runbook such a file; the drill's was %s", describePacking(packed), describePacking(backup.Packed[0])),
-		fmt.Sprintf("name your job as `backup-job` in %s; if it cannot run in a drill, name a script that packs a snapshot in the same way", p.settingsFile()))
-}
-
-// withoutCipher gives each layer of encryption the name that it has in a drill, which does not know the program behind it.
-func withoutCipher(packed string) string {
-	layers := strings.Split(packed, ", ")
-	for i, layer := range layers {
-		if layer == "age" || layer == "command" {
-			layers[i] = "encrypted"
-		}
-	}
-	return strings.Join(layers, ", ")
-}
-
-func describePacking(packed string) string {
-	if packed == "" {
-		return "a plain snapshot"
-	}
-	return "packed (" + packed + ")"
-}
-
 func (p *Plan) compareAuth(backup *reports.RestoredBackup, file *reports.RehearsedFile) Row {
 	switch {
 	case file.Auth && !backup.Auth:
@@ -161,8 +124,11 @@ func (p *Plan) compareAuth(backup *reports.RestoredBackup, file *reports.Rehears
 }
 
 // comparePeerURLs finds a cluster whose members have the same names, such as one for staging. One common URL is enough, because
-// hosts get replaced. otherCluster deals with different names.
+// hosts get replaced. otherCluster deals with different names. A plan's expect-member takes the place of both comparisons.
 func (p *Plan) comparePeerURLs(backup *reports.RestoredBackup, file *reports.RehearsedFile) Row {
+	if p.Rehearsal.Limits.Member != "" {
+		return Row{}
+	}
 	if !overlap(file.TakenOf, p.MemberNames) || len(file.PeerURLs) == 0 || len(backup.PeerURLs) == 0 || overlap(file.PeerURLs, backup.PeerURLs) {
 		return Row{}
 	}

@@ -1,8 +1,9 @@
 package status
 
 import (
+	"context"
 	"fmt"
-	"slices"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -14,22 +15,26 @@ const (
 	smallSize = 16 * mebibyte
 )
 
-// RehearsedSize returns the size of the plan's last rehearsed backup in whole MiB, or 0. It needs only Path and Backups.
-func (p *Plan) RehearsedSize(stored *results.Collection) policy.Size {
+// RehearsedSize returns the size of the backup in whole MiB, according to the rehearsal that decides the status, or 0.
+func (p *Plan) RehearsedSize(ctx context.Context, stored *results.Collection, now time.Time) (policy.Size, error) {
 	if p.Backups.Path == "" || p.isExample() {
-		return 0
+		return 0, nil
 	}
-	for _, run := range slices.Backward(stored.Runs) {
-		if p.ownsRehearsal(run) && run.Rehearsal.Snapshot != nil {
-			return max((policy.Size(run.Rehearsal.Source.Bytes)+mebibyte/2)/mebibyte, 1) * mebibyte
-		}
+	s := &Status{Time: now, plan: p, stored: stored}
+	rehearsal := s.rehearsalRequirement()
+	if err := s.decide(ctx, rehearsal); err != nil {
+		return 0, err
 	}
-	return 0
+
+	run := rehearsal.decision.run
+	if run == nil || run.Rehearsal.Snapshot == nil {
+		return 0, nil
+	}
+	return max((policy.Size(run.Rehearsal.Source.Bytes)+mebibyte/2)/mebibyte, 1) * mebibyte, nil
 }
 
 // withRehearsedSize returns a plan that requires a restore at the size of its backup, unless that is small.
-func (p *Plan) withRehearsedSize(stored *results.Collection) *Plan {
-	size := p.RehearsedSize(stored)
+func (p *Plan) withRehearsedSize(size policy.Size) *Plan {
 	if size < smallSize || (size <= p.Size && p.RTO > 0) {
 		return p
 	}

@@ -96,7 +96,11 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 		s.MissingRuns = s.missingRuns(gaps)
 		return s, nil
 	}
-	s.plan = plan.withRehearsedSize(stored)
+	size, err := plan.RehearsedSize(ctx, stored, now)
+	if err != nil {
+		return nil, err
+	}
+	s.plan = plan.withRehearsedSize(size)
 	s.Plan = plan.Path
 	s.WithoutRunbook = plan.WithoutRunbook
 	s.OutdatedStarters = plan.Outdated

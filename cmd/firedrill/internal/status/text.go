@@ -64,7 +64,11 @@ func (s *Status) answer() string {
 	if len(s.Obstacles) > 0 {
 		text += "; a runbook cannot run on your nodes"
 	}
-	if len(s.Differences) > 0 {
+	switch {
+	case len(s.Differences) == 0:
+	case s.Differences[0].Detail == noRestore:
+		text += "; " + noRestore
+	default:
 		text += "; they differ from production"
 	}
 	for _, row := range s.checks() {

@@ -28,6 +28,7 @@ type file struct {
 type content struct {
 	size     int64
 	packed   string
+	cipher   string // as dataset.CipherOf names it; "" if the drill has seen no encryption
 	revision int64
 	problem  string // why the file is not a usable snapshot
 	doubt    string // why the file might be usable despite problem

@@ -1,6 +1,7 @@
 package userjob
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,9 +35,9 @@ func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*conte
 	switch {
 	case err != nil || found.doubt == "":
 	case c.key != nil:
-		return c.decryptWithKey(ctx, local, found.size)
+		return c.decryptWithKey(ctx, local, found)
 	case c.cluster.Job.Decrypt != "":
-		return c.decrypt(ctx, local, found.size)
+		return c.decrypt(ctx, local, found)
 	}
 	return found, err
 }
@@ -74,6 +75,7 @@ func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error)
 	found.problem = words.FirstLine(err.Error())
 	if found.size >= minSnapshot && errors.Is(err, dataset.ErrOpaque) {
 		found.doubt = "the drill cannot open the backup, unless backup-job in cluster.yaml has a command to decrypt it"
+		found.cipher = dataset.CipherOf(err)
 	}
 	return found, nil
 }
@@ -92,7 +94,7 @@ func (c *catalog) adopt(ctx context.Context, copied snapshot.Copy) (revision int
 }
 
 // decrypt runs the user's command on a host of the job, and describes its output.
-func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (*content, error) {
+func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, outer *content) (*content, error) {
 	hosts := hostsOf(ctx, c.site, c.cluster)
 	if len(hosts) == 0 {
 		return nil, harness.ErrHostOff
@@ -103,25 +105,26 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, size int64) (
 	}
 	defer discard(plain)
 	var printed strings.Builder
-	streams := harness.Streams{In: io.NewSectionReader(encrypted, 0, size), Out: plain, Err: &printed}
+	streams := harness.Streams{In: io.NewSectionReader(encrypted, 0, outer.size), Out: plain, Err: &printed}
 	limit := fmt.Sprint(c.site.Limit(runTimeout).Seconds())
 	code, err := hosts[0].machine.Exec(ctx, []string{"/usr/bin/timeout", limit, "/bin/sh", "-c", c.cluster.Job.Decrypt}, streams)
 	if err != nil {
 		return nil, err
 	}
 	if code != 0 {
-		return &content{size: size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
+		return &content{size: outer.size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
 	}
-	return c.examineDecrypted(ctx, plain, size)
+	return c.examineDecrypted(ctx, plain, outer)
 }
 
-// examineDecrypted describes an encrypted file of this size by its decrypted copy.
-func (c *catalog) examineDecrypted(ctx context.Context, plain *os.File, size int64) (*content, error) {
+// examineDecrypted describes an encrypted file by its decrypted copy, and by what was seen without the key.
+func (c *catalog) examineDecrypted(ctx context.Context, plain *os.File, outer *content) (*content, error) {
 	found, err := c.examine(ctx, plain)
 	if err != nil {
 		return nil, err
 	}
-	found.size = size
-	found.packed = strings.TrimSuffix("encrypted, "+found.packed, ", ")
+	found.size = outer.size
+	found.cipher = cmp.Or(outer.cipher, dataset.CipherOf(nil))
+	found.packed = strings.Trim(outer.packed+", "+found.cipher+", "+found.packed, ", ")
 	return found, nil
 }

@@ -29,7 +29,7 @@ func (c *catalog) redate(ctx context.Context, r redating) error {
 	for _, f := range c.usable() {
 		if f.place() == r.place && strings.Contains(f.relativePath(), r.to) && (f.isPackedAs("tar") || f.isPackedAs("zip")) {
 			archives = append(archives, f.relativePath())
-			isEncrypted = isEncrypted || f.isPackedAs("encrypted")
+			isEncrypted = isEncrypted || f.content.cipher != ""
 		}
 	}
 	mayBeText := func(f file) bool { return f.place() == r.place && !f.isUsable() }

@@ -83,14 +83,14 @@ func runWithInput(ctx context.Context, h harness.Host, input, script string, arg
 }
 
 // decryptWithKey describes a backup of the starter job. The key stays in memory, so it cannot reach the run directory.
-func (c *catalog) decryptWithKey(ctx context.Context, encrypted *os.File, size int64) (*content, error) {
+func (c *catalog) decryptWithKey(ctx context.Context, encrypted *os.File, outer *content) (*content, error) {
 	plain, err := os.CreateTemp(c.site.Backups.Scratch(), "plain")
 	if err != nil {
 		return nil, err
 	}
 	defer discard(plain)
 
-	decrypted, err := age.Decrypt(io.NewSectionReader(encrypted, 0, size), c.key)
+	decrypted, err := age.Decrypt(io.NewSectionReader(encrypted, 0, outer.size), c.key)
 	if err == nil {
 		_, err = io.Copy(plain, decrypted)
 	}
@@ -98,7 +98,7 @@ func (c *catalog) decryptWithKey(ctx context.Context, encrypted *os.File, size i
 		return nil, err
 	}
 	if err != nil {
-		return &content{size: size, problem: "it cannot be decrypted: " + words.FirstLine(err.Error())}, nil
+		return &content{size: outer.size, problem: "it cannot be decrypted: " + words.FirstLine(err.Error())}, nil
 	}
-	return c.examineDecrypted(ctx, plain, size)
+	return c.examineDecrypted(ctx, plain, outer)
 }
