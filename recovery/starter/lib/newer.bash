@@ -2,9 +2,13 @@
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 has_read_backup='' backup_name='' backup_revision=0 # this cluster's newest one at the destination
+own_backup_time=''                                  # of that archive, even if it cannot be read
+other_backups=()                                    # the last archive of each different cluster, if it is later than that
+declare -A revision_of_backup=()
 
 # confirm_newer_copies NAME REVISION. These describe the data that the cluster will have.
 confirm_newer_copies() {
+    [[ -z $undoes ]] || set -- "$1" "${seen[${1%:*},${1##*:}_revision]:-$2}" # without the bump, like those that it is compared with
     local host copies=() highest=$(($2 > newest_revision ? $2 : newest_revision))
     if ((kept_revision > highest)); then
         warn "$kept has revision $kept_revision, and $1 only $2. To use it instead, run: restore.sh --undo $kept"
@@ -69,12 +73,37 @@ compare_with_backups() {
 
     if [[ -z $backups_use_age ]] || ! read_newest_backup; then
         [[ -z $survivor ]] || say "If your last backup has a higher revision than $survivor, use restore.sh, which shows it before it asks."
-        return 0
     fi
     for host in "${usable[@]}"; do ((${seen[$host,revision]:-0} <= highest)) || highest=${seen[$host,revision]}; done
+    compare_with_later_clusters "$1" "$2" "$highest"
     ((backup_revision > highest)) || return 0
     warn "$backup_name has revision $backup_revision, and $1 only $2. To use it instead, run: restore.sh $backup_name"
     copies+=("$backup_name")
+}
+
+# compare_with_later_clusters NAME REVISION HIGHEST adds to copies. A host that a recovery has left out still has the old cluster ID.
+compare_with_later_clusters() {
+    local archive revision ids
+    for archive in "${other_backups[@]}"; do
+        follows_own_backups "$archive" || continue
+        [[ ${revision_of_backup[$archive]:-} ]] || read_revision_of "$archive" || continue
+        ((${revision_of_backup[$archive]} > $3)) || continue
+        warn "$archive has revision ${revision_of_backup[$archive]}, and $1 only $2." \
+            "It may be the result of a later recovery, or a copy. To use it instead, run: restore.sh $archive"
+        copies+=("$archive")
+    done
+}
+
+# follows_own_backups ARCHIVE reports whether all archives of its cluster are later than ours.
+# A cluster goes on beside a copy for practice, but not after a recovery.
+follows_own_backups() {
+    local file cluster archive_time archive_cluster archive_host
+    parse_archive_name "${1##*/}"
+    cluster=$archive_cluster
+    while IFS='' read -r file; do
+        if parse_archive_name "$file" && [[ $archive_cluster == "$cluster" ]]; then break; fi
+    done <<<"$(all_names "${destinations[@]}")"
+    [[ $archive_time > $own_backup_time ]]
 }
 
 # read_newest_backup sets backup_name and backup_revision, or fails. No recovery depends on the storage or on the key.
@@ -100,25 +129,38 @@ read_newest_backup() {
 # If no host has data, nothing tells which cluster is production, so any archive counts.
 read_own_backup() {
     local cluster revision ids archive_time archive_cluster archive_host
-    local other="$1 is from a different cluster than ${survivor:-$newest}, so it was not compared. That may be a copy, or the result of a recovery."
     parse_archive_name "${1##*/}"
     cluster=$(cluster_id_of "$survivor")
     if [[ $cluster && $archive_cluster && $archive_cluster != "$cluster" ]]; then
-        warn "$other"
+        pass_over_backup "$1"
         return 1
     fi
+    [[ -z $cluster || -z $archive_cluster ]] || own_backup_time=$archive_time
 
+    read_revision_of "$1" || return
+    if [[ $newest && $ids && (-z $cluster || -z $archive_cluster) ]] && ! overlap "$ids" "${source_ids:-} ${seen[${survivor:-$newest},history]:-}"; then
+        pass_over_backup "$1"
+        return 1
+    fi
+    backup_name=$1 backup_revision=$revision own_backup_time=${own_backup_time:-$archive_time}
+}
+
+# pass_over_backup ARCHIVE leaves it to compare_with_later_clusters.
+pass_over_backup() {
+    warn "$1 is from a different cluster than ${survivor:-$newest}. That may be a copy, or the result of a recovery."
+    other_backups+=("$1")
+}
+
+# read_revision_of ARCHIVE sets revision and ids, or warns and fails.
+read_revision_of() {
     echo "Reading $1, to see whether it is newer."
     read -r revision ids <<<"$(print_revision_of "$1" 2>"$scratch/comparison.errors")"
     rm -rf "$scratch/comparison"
     if [[ -z $revision ]]; then
         warn "$1 was not compared: $(tail -n 1 "$scratch/comparison.errors" | sed 's/^error: //')"
         return 1
-    elif [[ $newest && $ids && (-z $cluster || -z $archive_cluster) ]] && ! overlap "$ids" "${source_ids:-} ${seen[${survivor:-$newest},history]:-}"; then
-        warn "$other"
-        return 1
     fi
-    backup_name=$1 backup_revision=$revision
+    revision_of_backup[$1]=$revision
 }
 
 # print_revision_of BACKUP also prints its member IDs.

@@ -3,7 +3,7 @@ package starter
 import "testing"
 
 func TestARebuildComparesOnlyTheBackupsOfItsCluster(t *testing.T) {
-	const prepare = atDestination + `; saved 4 b1 m1; saved 3 a1 m2; saved 4 b1 m2
+	const prepare = atDestination + `; saved 2 b1 m1; saved 4 b1 m1; saved 3 a1 m2; saved 4 b1 m2
 		survivor=m1 backups_use_age=yes named_archive=''; find_key() { :; }
 		print_revision_of() { if [[ $1 == *b1-m* ]]; then echo 90000 b1 b2; else echo "$own a1 a2"; fi; }
 		ask() { own=$1; confirm_newer_copies m1 500; }`
@@ -17,6 +17,27 @@ func TestARebuildComparesOnlyTheBackupsOfItsCluster(t *testing.T) {
 	})
 }
 
+func TestARebuildAsksAboutTheBackupsOfALaterRecovery(t *testing.T) {
+	const prepare = atDestination + `; saved 4 b1 m1; saved 5 b1 m2
+		survivor=m1 backups_use_age=yes; find_key() { :; }
+		print_revision_of() { if [[ $1 == *b1-m* ]]; then echo 90000 b1 b2; else echo 500 a1 a2; fi; }
+		ask() { confirm_newer_copies m1 500; }
+		words() { ask 2>&1 | sed -n 's/^asked for //p'; }`
+	const (
+		asks    = "revision 90000[^\n]*a later recovery, or a copy[^\n]*run: restore.sh \\S+b1-m2.tar.age\nasked for older\n$"
+		rebuilt = "revision=95000 record_restored_revision=95000 record_source_revision=500 'member_ids=c1 c2'; "
+	)
+	r := generate(t, "systemd", "quorum-lost")
+	for _, has := range []string{"has m1 no-quorum cluster=a1 ", "has m1 stopped cluster= "} {
+		expectCalls(t, r, prepare, map[string]string{
+			has + "revision=500; ask":                  asks,
+			has + "revision=500; rm store/*a1-m*; ask": asks,
+			has + "revision=500; saved 2 b1 m3; words": "^$", // a copy, beside which the cluster went on
+			has + rebuilt + "rm store/*a1-m*; words":   "^$", // no backup since the last rebuild
+		})
+	}
+}
+
 func TestDataThatWasMovedAsideIsComparedWithoutItsBump(t *testing.T) {
 	const swap = `claim_host ann restore.sh; touch proxy
 		read_database() { [[ -e $1 ]] && db_revision=$(<"$1"); }
@@ -26,6 +47,34 @@ func TestDataThatWasMovedAsideIsComparedWithoutItsBump(t *testing.T) {
 		if got := inDataDir(t, t.TempDir(), swap+writes+"; swap B 8000 >/dev/null; report_other_data | grep '^kept_revision '"); got != want {
 			t.Errorf("after %q: got %q, want %q", writes, got, want)
 		}
+	}
+}
+
+func TestAnUndoComparesRevisionsWithoutTheirBump(t *testing.T) {
+	const inspect = `mkdir -p before-B/member/snap; touch before-B/member/snap/db; echo 7000 50 >before-B/member/.origin
+		read_database() { [[ -e $1 ]] && db_revision=7000; }
+		report_other_data | grep '^before-B_revision '`
+	if got, want := inDataDir(t, t.TempDir(), inspect), "before-B_revision 50\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	const prepare = rollback + `; rolls_back='' undoes=yes
+		all serving revision=8000 before-B_revision=50; has m1 serving revision=8000 before-B_revision=586`
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"confirm_newer_copies m2:before-B 7000":                                "m2:before-B only 50\\..*--undo m1:before-B\nasked for older\n$",
+		"confirm_newer_copies m1:before-B 586":                                 "^$",
+		"seen[m1,before-B_revision]=50; confirm_newer_copies m2:before-B 7000": "^$",
+	})
+}
+
+func TestTheUndoCommandIsChosenWithoutTheBump(t *testing.T) {
+	const swap = `claim_host ann restore.sh; touch proxy
+		read_database() { [[ -e $1 ]] && db_revision=$(<"$1"); }
+		swap() { mkdir -p .staging/member/snap; echo "$2" >.staging/member/snap/db; stamp=$1 swap_data "restored_revision=$2" source_revision=50; }
+		swap A 7000 >/dev/null; update_record replaced_directory= replaced_revision= >/dev/null; swap B 8000 >/dev/null
+		echo "${record[replaced_directory]} ${record[replaced_revision]}"`
+	if got, want := inDataDir(t, t.TempDir(), swap), "before-B 50\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

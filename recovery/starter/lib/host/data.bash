@@ -48,8 +48,8 @@ stage_data() {
 swap_data() {
     local staged=$data_dir/.staging/member upload copy
     [[ -d $staged ]] || die "$staged has been removed"
-    record_replaced_data
     keep_origin
+    record_replaced_data
     enter_phase swapping "$@"
 
     # If this run is abandoned, its snapshot may be the last copy of the survivor's data.
@@ -76,6 +76,7 @@ swap_data() {
 record_replaced_data() {
     read_database "$db" || return 0
     [[ -z ${record[replaced_directory]} || $db_revision != "${record[restored_revision]}" ]] || return 0
+    remove_bump "$data_dir/member"
     update_record "replaced_directory=before-$stamp" "replaced_revision=$db_revision"
 }
 

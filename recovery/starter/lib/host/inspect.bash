@@ -113,8 +113,8 @@ report_other_data() {
             "$(used_mib "$file") MiB, written $(date -u -r "$file" '+%F %T UTC')"
         if [[ $db_revision != '?' && $file =~ /(before-[^/]*)/member/snap/db$ ]]; then
             directory=${BASH_REMATCH[1]}
-            echo "${directory}_revision $db_revision"
             remove_bump "${file%/snap/db}"
+            echo "${directory}_revision $db_revision"
             ((db_revision <= kept_revision)) || kept=$directory kept_revision=$db_revision
         elif [[ $db_revision != '?' && $file == *.db ]] && ((db_revision > copy_revision)); then
             copy=$file copy_revision=$db_revision
