@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -38,31 +39,63 @@ func restoredOf(ev *harness.Evidence, loss *harness.Loss) *RestoredBackup {
 	return restored
 }
 
-// packingsOf returns the packings of the files with this backup that the recovery has used, or else of all that it could find.
+// packingsOf returns the packings of the files with this backup that the recovery may have consumed. Unless a call has
+// certainly consumed one of them, it returns those of all the files that the recovery could find.
 func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
 	if ev.BackupJob == nil {
 		return []string{""}
 	}
 
 	var all, used []string
+	isKnown := false
 	for _, f := range ev.BackupJob.Remaining() {
 		if f.Revision != b.Revision && f.Revision != 0 {
 			continue
 		}
 		all = append(all, f.Packed)
-		if slices.ContainsFunc(ev.Calls, func(c harness.StepCall) bool { return usesFile(c, f.Path) }) {
-			used = append(used, f.Packed)
+		for _, c := range ev.Calls {
+			if namesFile(c, f.Path) && mayConsume(c) {
+				used = append(used, f.Packed)
+				isKnown = isKnown || consumes(c)
+			}
 		}
 	}
-	if len(used) == 0 {
+	if !isKnown {
 		used = all
 	}
 	slices.Sort(used)
 	return slices.Compact(used)
 }
 
-// usesFile requires the whole path, because the unpacked copy of one file often has the name of a different one.
-func usesFile(c harness.StepCall, path string) bool {
-	isFile := func(arg string) bool { return arg == path || strings.HasSuffix(arg, ":"+path) }
-	return c.Action != harness.ActionIdle && slices.ContainsFunc(c.Args, isFile)
+// namesFile requires the whole path, because the unpacked copy of one file often has the name of a different one.
+func namesFile(c harness.StepCall, path string) bool {
+	return slices.ContainsFunc(c.Args, func(arg string) bool { return arg == path || strings.HasSuffix(arg, ":"+path) })
+}
+
+// mayConsume reports whether a call can pass on the content of a file. That is true of every unknown program.
+func mayConsume(c harness.StepCall) bool {
+	switch c.Action {
+	case harness.ActionIdle, harness.ActionRemove, harness.ActionChown, harness.ActionChmod:
+		return false
+	case harness.ActionRead:
+		return slices.Contains([]string{"base64", "cat", "curl", "fetch", "head", "slurp", "tail"}, c.Program)
+	}
+	return true
+}
+
+// The options of programs that unpack or decrypt.
+var (
+	decodeOption = regexp.MustCompile(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
+	listOption   = regexp.MustCompile(`^(-[a-z]*[lt][a-z]*|t[a-z]*f|--list|--test)$`)
+)
+
+// consumes reports whether a call is known to copy, download, unpack, decrypt or restore a file.
+func consumes(c harness.StepCall) bool {
+	switch c.Program {
+	case "tar", "unzip", "gunzip", "zcat", "bunzip2", "unxz", "unzstd":
+		return !slices.ContainsFunc(c.Args, listOption.MatchString)
+	case "gzip", "bzip2", "xz", "zstd", "lz4", "age", "gpg", "openssl":
+		return slices.ContainsFunc(c.Args, decodeOption.MatchString)
+	}
+	return c.Action == harness.ActionCopy || slices.Contains([]string{"snapshot restore", "s3 cp"}, c.Subcommand)
 }

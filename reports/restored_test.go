@@ -1,6 +1,7 @@
 package reports
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -9,12 +10,26 @@ import (
 )
 
 func TestTheRestoredPackingIsThatOfTheUsedFile(t *testing.T) {
+	actions := map[string]harness.CallAction{
+		"echo": harness.ActionIdle, "rm": harness.ActionRemove,
+		"cat": harness.ActionRead, "ls": harness.ActionRead, "sha256sum": harness.ActionRead, "stat": harness.ActionRead,
+		"cp": harness.ActionCopy, "scp": harness.ActionCopy, "tar": harness.ActionCopy,
+	}
 	for commands, want := range map[string][]string{
 		"etcdutl snapshot restore /srv/latest.db":                             {""},
 		"scp m1:/srv/latest.db .; echo s3://b/latest.db.gz":                   {""},
 		"aws s3 cp s3://b/latest.db.gz .; etcdutl snapshot restore latest.db": {"gzip"},
 		"aws s3 cp s3://b/latest.db.gz .; cp /srv/latest.db .":                {"", "gzip"},
 		"etcdutl snapshot restore /tmp/latest.db":                             {"", "gzip"},
+
+		"ls /srv/latest.db; stat /srv/latest.db; sha256sum /srv/latest.db": {"", "gzip"},
+		"rm /srv/latest.db":                                   {"", "gzip"},
+		"tar -tf /srv/latest.db":                              {"", "gzip"},
+		"aws s3 ls s3://b/latest.db.gz":                       {"", "gzip"},
+		"ls /srv/latest.db; aws s3 cp s3://b/latest.db.gz .":  {"gzip"},
+		"cat /srv/latest.db; aws s3 cp s3://b/latest.db.gz .": {"", "gzip"},
+		"./download s3://b/latest.db.gz; cp /srv/latest.db .": {"", "gzip"},
+		"gpg --decrypt /srv/latest.db":                        {""},
 	} {
 		ev := &harness.Evidence{
 			Backups: []harness.Backup{{Revision: 7}},
@@ -23,9 +38,10 @@ func TestTheRestoredPackingIsThatOfTheUsedFile(t *testing.T) {
 			}},
 		}
 		for command := range strings.SplitSeq(commands, "; ") {
-			call := harness.StepCall{Args: strings.Fields(command)[1:], Action: harness.ActionCopy}
-			if strings.HasPrefix(command, "echo") {
-				call.Action = harness.ActionIdle
+			argv := strings.Fields(command)
+			call := harness.StepCall{Program: argv[0], Args: argv[1:], Action: cmp.Or(actions[argv[0]], harness.ActionChange)}
+			if call.Program == "aws" || call.Program == "etcdutl" {
+				call.Subcommand = strings.Join(argv[1:3], " ")
 			}
 			ev.Calls = append(ev.Calls, call)
 		}
