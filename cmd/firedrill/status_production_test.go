@@ -102,11 +102,13 @@ func TestReadyWithAnEncryptedBackup(t *testing.T) {
 			{"command, tar", "gpg", differs}, {"command, tar", "unknown", differs},
 			{"command, tar", "age", assumesContent}, {"command, tar", "", assumesCipher},
 		},
-		"gpg, gzip":      {{"command", "gpg", assumesContent}, {"age, gzip", "", differs}},
+		"gpg":            {{"command, gzip", "gpg", differs}, {"command, gzip", "", differs}},
+		"gpg, gzip":      {{"command", "gpg", assumesContent}, {"age, gzip", "", differs}, {"command, tar", "gpg", differs}},
 		"tar, gpg":       {{"tar, command", "gpg", assumesContent}, {"command", "gpg", differs}},
 		"unknown":        {{"command", "unknown", assumesCipher}},
 		"gzip":           {{"command, gzip", "", differs}},
 		"encrypted, tar": {{"age, tar", "", assumesCipher}, {"tar, command", "gpg", assumesCipher}, {"tar", "", differs}}, // of a release
+		"encrypted":      {{"tar, age", "", assumesCipher}, {"tar, age, gzip", "", differs}, {"command, gzip", "gpg", differs}},
 	} {
 		s.addStandInJob(drilled)
 		s.call("test", exitHeld)

@@ -16,7 +16,7 @@ const (
 )
 
 // matchPacking reports whether a drill's file was packed like the rehearsed backup, and what that assumes. A decrypt-command may
-// also unpack, so the comparison ends at its layer.
+// also unpack, so the layers that the rehearsal saw inside it need only be the innermost ones of the drill's file.
 func matchPacking(drilled string, rehearsed reports.RehearsedSource) (matches bool, assumption string) {
 	const (
 		sameCipher  = "the drill's backup had the same cipher as yours, and was packed in the same way inside it"
@@ -27,11 +27,14 @@ func matchPacking(drilled string, rehearsed reports.RehearsedSource) (matches bo
 	at := slices.Index(theirs, byCommand)
 
 	switch {
+	case ours[0] == anyCipher && at >= 0:
+		return hasSuffix(ours[1:], theirs[at+1:]), sameCipher
 	case ours[0] == anyCipher:
-		return at >= 0 || (theirs[0] == "age" && slices.Equal(ours[1:], theirs[1:])), sameCipher
+		i := slices.Index(theirs, "age")
+		return i >= 0 && slices.Equal(ours[1:], theirs[i+1:]), sameCipher
 	case at < 0:
 		return drilled == rehearsed.Packed, ""
-	case at >= len(ours) || !slices.Equal(ours[:at], theirs[:at]):
+	case at >= len(ours) || !slices.Equal(ours[:at], theirs[:at]) || !hasSuffix(ours[at+1:], theirs[at+1:]):
 		return false, ""
 	case rehearsed.Cipher == "":
 		return isCipher(ours[at]), sameCipher
@@ -39,6 +42,10 @@ func matchPacking(drilled string, rehearsed reports.RehearsedSource) (matches bo
 		return ours[at] == unknownCipher, sameCipher
 	}
 	return ours[at] == rehearsed.Cipher, sameContent
+}
+
+func hasSuffix(layers, suffix []string) bool {
+	return len(suffix) <= len(layers) && slices.Equal(layers[len(layers)-len(suffix):], suffix)
 }
 
 // isCipher reports whether a layer is one that dataset.CipherOf names.
