@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 )
 
-// observeCipher reads a backup again without --decrypt-command, which ends at the first bytes of the encrypted layer. It returns
-// "" if that is not possible.
+// observeCipher fetches a backup again without --decrypt-command, to name the cipher of its encrypted layer. This can be a whole
+// second download, as for a zip, or for a tar with an unknown cipher. It returns "" if the cipher cannot be observed.
 func (r *rehearsal) observeCipher(ctx context.Context, source *snapshot.Source) string {
 	location := r.o.Snapshot
 	if location == snapshot.StandardInput {
