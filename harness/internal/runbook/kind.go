@@ -36,6 +36,12 @@ func KindOf(file string) Kind {
 	return &Script{}
 }
 
+// IsForReading reports whether people follow the runbook step by step, instead of running it with one command.
+func (r *Runbook) IsForReading() bool {
+	_, isPage := r.Kind.(*Page)
+	return isPage
+}
+
 // Preview holds the messages and checks of a dry run that depend on the kind of runbook.
 type Preview struct {
 	Runs        string    // what runs where, as in "a script on m1"

@@ -11,7 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/usernames"
 	"github.com/etcd-firedrill/firedrill/harness/gameday"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -162,7 +161,7 @@ func (g *GameDay) Stage() gameday.Stage {
 func (g *GameDay) book() []string {
 	steps := append([]string{}, g.plan.StepNames...)
 	if rb := g.plan.Reference; rb != nil {
-		if _, isPage := rb.Kind.(*runbook.Page); !isPage { // nobody follows a script line by line
+		if !rb.IsForReading() {
 			steps = steps[:1]
 		}
 		steps[0] = workstation.TeamRunbooks(g.plan.Runbooks).Command(g.site, g.plan.Layout, rb)
