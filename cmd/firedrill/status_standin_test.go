@@ -51,5 +51,5 @@ func TestRealHostsReachReadyWithTheManualsStandInJob(t *testing.T) {
 	t.Setenv("DOCKER_HOST", dockerHost)
 	wantOutput(t, `restore\.sh`, []string{"runbook", "update"})
 	wantOutput(t, `data-lost`, []string{"test"})
-	wantOutput(t, `\AREADY: 1 of 1`, []string{"status"})
+	wantOutput(t, `^READY: 1 of 1`, []string{"status"})
 }
