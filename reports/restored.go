@@ -1,11 +1,11 @@
 package reports
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // RestoredBackup describes the backup from which a drill has recovered. `firedrill status` compares it with a rehearsed one.
@@ -85,8 +85,8 @@ func mayConsume(c harness.StepCall) bool {
 
 // The options of programs that unpack or decrypt.
 var (
-	decodeOption = regexp.MustCompile(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
-	listOption   = regexp.MustCompile(`^(-[a-z]*[lt][a-z]*|t[a-z]*f|--list|--test)$`)
+	decodeOption = lazyregexp.New(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
+	listOption   = lazyregexp.New(`^(-[a-z]*[lt][a-z]*|t[a-z]*f|--list|--test)$`)
 )
 
 // consumes reports whether a call is known to copy, download, unpack, decrypt or restore a file.
