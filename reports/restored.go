@@ -40,7 +40,8 @@ func restoredOf(ev *harness.Evidence, loss *harness.Loss) *RestoredBackup {
 }
 
 // packingsOf returns the packings of the files with this backup that the recovery may have consumed. Unless a call has
-// certainly consumed one of them, it returns those of all the files that the recovery could find.
+// certainly consumed one of them, it returns those of all the files that the recovery could find. A packed file may only have
+// been copied if nothing was unpacked, and a plain one may have been overwritten if something was.
 func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
 	if ev.BackupJob == nil {
 		return []string{""}
@@ -48,6 +49,7 @@ func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
 
 	var all, used []string
 	isKnown := false
+	hasUnpacked := slices.ContainsFunc(ev.Calls, unpacks)
 	for _, f := range ev.BackupJob.Remaining() {
 		if f.Revision != b.Revision && f.Revision != 0 {
 			continue
@@ -56,7 +58,7 @@ func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
 		for _, c := range ev.Calls {
 			if namesFile(c, f.Path) && mayConsume(c) {
 				used = append(used, f.Packed)
-				isKnown = isKnown || consumes(c)
+				isKnown = isKnown || consumes(c) && hasUnpacked == (f.Packed != "")
 			}
 		}
 	}
@@ -85,17 +87,33 @@ func mayConsume(c harness.StepCall) bool {
 
 // The options of programs that unpack or decrypt.
 var (
-	decodeOption = lazyregexp.New(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
-	listOption   = lazyregexp.New(`^(-[a-z]*[lt][a-z]*|t[a-z]*f|--list|--test)$`)
+	decodeOption  = lazyregexp.New(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
+	extractOption = lazyregexp.New(`^(-[a-zA-Z]*x[a-zA-Z]*|[a-zA-Z]?x[a-zA-Z]?v?f|--extract)$`)
+	listOption    = lazyregexp.New(`^(-[a-z]*[lt][a-z]*|--list|--test)$`)
 )
 
 // consumes reports whether a call is known to copy, download, unpack, decrypt or restore a file.
 func consumes(c harness.StepCall) bool {
-	switch c.Program {
-	case "tar", "unzip", "gunzip", "zcat", "bunzip2", "unxz", "unzstd":
-		return !slices.ContainsFunc(c.Args, listOption.MatchString)
-	case "gzip", "bzip2", "xz", "zstd", "lz4", "age", "gpg", "openssl":
-		return slices.ContainsFunc(c.Args, decodeOption.MatchString)
+	if isUnpacker, unpacks := readUnpacker(c); isUnpacker {
+		return unpacks
 	}
 	return c.Action == harness.ActionCopy || slices.Contains([]string{"snapshot restore", "s3 cp"}, c.Subcommand)
+}
+
+func unpacks(c harness.StepCall) bool {
+	_, unpacks := readUnpacker(c)
+	return unpacks
+}
+
+// readUnpacker reports whether a call's program can unpack or decrypt, and whether its options make it do so.
+func readUnpacker(c harness.StepCall) (isUnpacker, unpacks bool) {
+	switch c.Program {
+	case "tar":
+		return true, slices.ContainsFunc(c.Args, extractOption.MatchString)
+	case "unzip", "gunzip", "zcat", "bunzip2", "unxz", "unzstd":
+		return true, !slices.ContainsFunc(c.Args, listOption.MatchString)
+	case "gzip", "bzip2", "xz", "zstd", "lz4", "age", "gpg", "openssl":
+		return true, slices.ContainsFunc(c.Args, decodeOption.MatchString)
+	}
+	return false, false
 }

@@ -16,20 +16,26 @@ func TestTheRestoredPackingIsThatOfTheUsedFile(t *testing.T) {
 		"cp": harness.ActionCopy, "scp": harness.ActionCopy, "tar": harness.ActionCopy,
 	}
 	for commands, want := range map[string][]string{
-		"etcdutl snapshot restore /srv/latest.db":                             {""},
-		"scp m1:/srv/latest.db .; echo s3://b/latest.db.gz":                   {""},
-		"aws s3 cp s3://b/latest.db.gz .; etcdutl snapshot restore latest.db": {"gzip"},
-		"aws s3 cp s3://b/latest.db.gz .; cp /srv/latest.db .":                {"", "gzip"},
-		"etcdutl snapshot restore /tmp/latest.db":                             {"", "gzip"},
+		"etcdutl snapshot restore /srv/latest.db":                {""},
+		"scp m1:/srv/latest.db .; echo s3://b/latest.db.gz":      {""},
+		"aws s3 cp s3://b/latest.db.gz .; gunzip latest.db.gz":   {"gzip"},
+		"aws s3 cp s3://b/latest.db.gz .; tar -xzf latest.db.gz": {"gzip"},
+		"aws s3 cp s3://b/latest.db.gz .; tar zxvf latest.db.gz": {"gzip"},
+		"aws s3 cp s3://b/latest.db.gz .; cp /srv/latest.db .":   {"", "gzip"},
+		"etcdutl snapshot restore /tmp/latest.db":                {"", "gzip"},
+
+		"aws s3 cp s3://b/latest.db.gz .; etcdutl snapshot restore latest.db": {"", "gzip"},
+		"aws s3 cp s3://b/latest.db.gz .; tar -tJf latest.db.gz":              {"", "gzip"},
+		"gunzip -f latest.db.gz; etcdutl snapshot restore /srv/latest.db":     {"", "gzip"},
 
 		"ls /srv/latest.db; stat /srv/latest.db; sha256sum /srv/latest.db": {"", "gzip"},
-		"rm /srv/latest.db":                                   {"", "gzip"},
-		"tar -tf /srv/latest.db":                              {"", "gzip"},
-		"aws s3 ls s3://b/latest.db.gz":                       {"", "gzip"},
-		"ls /srv/latest.db; aws s3 cp s3://b/latest.db.gz .":  {"gzip"},
-		"cat /srv/latest.db; aws s3 cp s3://b/latest.db.gz .": {"", "gzip"},
-		"./download s3://b/latest.db.gz; cp /srv/latest.db .": {"", "gzip"},
-		"gpg --decrypt /srv/latest.db":                        {""},
+		"rm /srv/latest.db":              {"", "gzip"},
+		"tar -tf /srv/latest.db":         {"", "gzip"},
+		"tar -cf old.tar /srv/latest.db": {"", "gzip"},
+		"aws s3 ls s3://b/latest.db.gz":  {"", "gzip"},
+		"ls /srv/latest.db; aws s3 cp s3://b/latest.db.gz .; gzip -d latest.db.gz": {"gzip"},
+		"cat /srv/latest.db; aws s3 cp s3://b/latest.db.gz .":                      {"", "gzip"},
+		"./download s3://b/latest.db.gz; cp /srv/latest.db .":                      {"", "gzip"},
 	} {
 		ev := &harness.Evidence{
 			Backups: []harness.Backup{{Revision: 7}},
