@@ -124,8 +124,8 @@ stop_cluster() {
 # swap_cluster HOST...
 swap_cluster() {
     keeps_staged_data=yes
-    step "$*" swap_data "source=$source_id" "hosts=$cluster_hosts" \
-        "restored_revision=$restored_revision" "source_revision=$source_revision" "source_ids=$source_ids"
+    step "$*" swap_data "source=$source_id" "hosts=$cluster_hosts" "restored_revision=$restored_revision" \
+        "source_revision=$(revision_without_bump "$source_name" "$source_revision")" "source_ids=$source_ids"
     show_undo_command # the start or the verification may fail
 }
 

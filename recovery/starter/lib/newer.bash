@@ -8,7 +8,7 @@ declare -A revision_of_backup=()
 
 # confirm_newer_copies NAME REVISION. These describe the data that the cluster will have.
 confirm_newer_copies() {
-    [[ -z $undoes ]] || set -- "$1" "${seen[${1%:*},${1##*:}_revision]:-$2}" # without the bump, like those that it is compared with
+    set -- "$1" "$(revision_without_bump "$1" "$2")" # like those that it is compared with
     local host copies=() highest=$(($2 > newest_revision ? $2 : newest_revision))
     if ((kept_revision > highest)); then
         warn "$kept has revision $kept_revision, and $1 only $2. To use it instead, run: restore.sh --undo $kept"
@@ -28,6 +28,11 @@ confirm_newer_copies() {
         compare_with_backups "$1" "$2"
     fi
     confirm_copies "$1"
+}
+
+# revision_without_bump NAME REVISION. The data that --undo returns to may itself come from a recovery, which raised its revision.
+revision_without_bump() {
+    if [[ $undoes ]]; then echo "${seen[${1%:*},${1##*:}_revision]:-$2}"; else echo "$2"; fi
 }
 
 # confirm_copies NAME
