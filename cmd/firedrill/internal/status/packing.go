@@ -19,7 +19,7 @@ const (
 // also unpack, so the layers that the rehearsal saw inside it need only be the innermost ones of the drill's file.
 func matchPacking(drilled string, rehearsed reports.RehearsedSource) (matches bool, assumption string) {
 	const (
-		sameCipher  = "the drill's backup had the same cipher as yours, and was packed in the same way inside it"
+		sameCipher  = "the drill's backup had the same cipher as yours, and was packed in the same way"
 		sameContent = "inside its encryption, your backup is packed like the drill's"
 	)
 	ours := strings.Split(drilled, ", ")
