@@ -51,6 +51,7 @@ func TestNothingIsLeft(t *testing.T) {
 
 // What a program leaves running goes on, with its output, until it has ended or is ended.
 func TestRunAndLeaveKeepsBackgroundJobs(t *testing.T) {
+	const waitsInBackground = `(until [ -e "$DIR/go-on" ]; do sleep 0.05; done; : >"$DIR/late") & exit 3`
 	for _, apart := range []bool{false, true} {
 		d := newDesk(t)
 		environ, dir := env(t)
@@ -60,9 +61,12 @@ func TestRunAndLeaveKeepsBackgroundJobs(t *testing.T) {
 				continue
 			}
 		}
-		code, left, err := d.RunAndLeave(within(t), Program{Path: script(t, `(sleep 0.3; : >"$DIR/late") & exit 3`), Env: environ, Unseen: unseen})
-		if code != 3 || err != nil || left == nil || !strings.Contains(strings.Join(left.Commands, "; "), "sleep 0.3") {
+		code, left, err := d.RunAndLeave(within(t), Program{Path: script(t, waitsInBackground), Env: environ, Unseen: unseen})
+		if code != 3 || err != nil || left == nil || len(left.Commands) == 0 {
 			t.Fatalf("%d, %+v, %v", code, left, err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, "go-on"), nil, 0o600); err != nil {
+			t.Fatal(err)
 		}
 		<-left.Ended()
 		if still, err := left.End(); len(still) > 0 || err != nil || !exists(filepath.Join(dir, "late")) {
