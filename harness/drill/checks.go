@@ -18,6 +18,7 @@ import (
 type checks struct {
 	premises, promises, hazards []harness.Check
 	leftOut                     []reports.LeftOutCheck
+	cannotApply                 []harness.Check // those of leftOut that would have nothing to check
 }
 
 // checksOf returns a copy of a scenario's checks.
@@ -35,7 +36,7 @@ func (c checks) assignTo(s *harness.Scenario) {
 // checksOfPlan returns the checks of a plan. written is its scenario before the number of members was changed.
 func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 	c := checksOf(&p.scenario)
-	c.leaveOut("the cluster has "+words.Count(len(p.hosts), "member"), c.missingFrom(&written)...)
+	c.ruleOut("the cluster has "+words.Count(len(p.hosts), "member"), c.missingFrom(&written)...)
 
 	if o.Kubernetes {
 		c.addForKubernetes(p.scenario.OnKubernetes)
@@ -110,6 +111,12 @@ func (c *checks) leaveOut(reason string, these ...harness.Check) {
 	}
 }
 
+// ruleOut is like leaveOut, for checks that cannot apply to the cluster or the scenario. A pass assumes nothing about those.
+func (c *checks) ruleOut(reason string, these ...harness.Check) {
+	c.leaveOut(reason, these...)
+	c.cannotApply = append(c.cannotApply, these...)
+}
+
 // missingFrom returns the required checks and hazards of a scenario that c does not have.
 func (c checks) missingFrom(s *harness.Scenario) []harness.Check {
 	return without(slices.Concat(s.Promises, s.Hazards), slices.Concat(c.promises, c.hazards)...)
@@ -138,7 +145,7 @@ func (c *checks) addForApplications(s harness.Scenario) {
 	survive := check.ApplicationsSurviveReboot{}
 	switch {
 	case hasCheck(c.promises, check.ProcedureRefused{}):
-		c.leaveOut("the recovery is expected to refuse to run", work, survive)
+		c.ruleOut("the recovery is expected to refuse to run", work, survive)
 	case slices.Contains(trialsOf(s), survive.Needs()[0]):
 		c.promises = append(c.promises, work, survive)
 	default:
@@ -153,7 +160,7 @@ func (c *checks) removeInapplicable(p plan) {
 	for _, promise := range c.promises {
 		if reason := inapplicable(promise, p); reason != "" {
 			c.promises = without(c.promises, promise)
-			c.leaveOut(reason, promise)
+			c.ruleOut(reason, promise)
 		}
 	}
 }
@@ -206,7 +213,7 @@ func (c *checks) addForManualRecovery(s harness.Scenario) {
 	case hasCheck(c.promises, check.BackupsKept{}):
 		// The scenario already requires this check.
 	case s.Backups.Every == 0:
-		c.leaveOut(takesNoBackups, check.BackupsKept{})
+		c.ruleOut(takesNoBackups, check.BackupsKept{})
 	default:
 		c.promises = append(c.promises, check.BackupsKept{})
 	}

@@ -25,7 +25,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	if err != nil {
 		return reports.Report{}, err
 	}
-	for _, text := range describeOmissions(slices.Concat(d.plan.checks.leftOut, d.leftOut), checks) {
+	for _, text := range describeOmissions(slices.Concat(d.plan.checks.omitted(), d.leftOut), checks) {
 		d.recorder.AddAssumption("%s", text)
 	}
 	d.recorder.Finish(d.site.Backups.List(), machine, checks)

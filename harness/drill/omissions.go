@@ -2,19 +2,27 @@ package drill
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// omissionReasons has the outcomes that remove checks from a drill that may still pass.
+// omissionReasons has the outcomes that remove checks from a drill that may still pass. A safe stop is not among them,
+// because it leaves no recovered cluster to which its removed checks could apply.
 var omissionReasons = map[outcome]string{
-	stoppedItself:   "the recovery stopped",
 	noMemberToSpare: "fewer than three members are left",
 	repairRefused:   "etcd refused the repair",
 	backupJobNotRun: "the backup job did not run in the disaster",
 	startedByHand:   "nothing starts etcd at boot",
+}
+
+// omitted returns the checks that could apply, but do not run.
+func (c checks) omitted() []reports.LeftOutCheck {
+	return slices.DeleteFunc(slices.Clone(c.leftOut), func(left reports.LeftOutCheck) bool {
+		return slices.ContainsFunc(c.cannotApply, func(one harness.Check) bool { return one.Name() == left.Name })
+	})
 }
 
 // describeOmissions returns one assumption for each reason to leave out checks. It covers each check once, and none that ran.
@@ -38,11 +46,7 @@ func describeOmissions(leftOut []reports.LeftOutCheck, ran []harness.StoredCheck
 	}
 
 	for _, reason := range reasons {
-		text := fmt.Sprintf("no check of %s (%s)", words.And(names[reason]), reason)
-		if reason == omissionReasons[stoppedItself] { // these are most of a drill's checks
-			text = fmt.Sprintf("no check of a recovered cluster (%s, which omits %s)", reason, words.Count(len(names[reason]), "check"))
-		}
-		assumptions = append(assumptions, text)
+		assumptions = append(assumptions, fmt.Sprintf("no check of %s (%s)", words.And(names[reason]), reason))
 	}
 	return assumptions
 }

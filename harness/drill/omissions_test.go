@@ -2,6 +2,7 @@ package drill
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -25,20 +26,21 @@ func TestAnOutcomeThatMayPassNamesTheChecksThatItRemoves(t *testing.T) {
 		Promises: []harness.Check{check.SurvivesOneMemberLoss{}, check.ApplicationsSurviveReboot{}},
 		Hazards:  []harness.Check{check.BackupsContinue{}},
 	}
-	for o, want := range map[outcome]int{stoppedItself: 3, repairRefused: 2, noMemberToSpare: 1, backupJobNotRun: 1, startedByHand: 1, backupJobFailed: 0} {
+	for o, want := range map[outcome]int{stoppedItself: 0, repairRefused: 2, noMemberToSpare: 1, backupJobNotRun: 1, startedByHand: 1, backupJobFailed: 0} {
 		if got := checksAfter(&s, o).leftOut; len(got) != want {
 			t.Errorf("outcome %d: got %v, want %d checks", o, got, want)
 		}
 	}
 }
 
-func TestTheOmissionsOfAStopAreCounted(t *testing.T) {
-	var leftOut []reports.LeftOutCheck
-	for _, name := range "abcdefg" {
-		leftOut = append(leftOut, reports.LeftOutCheck{Name: string(name), Reason: omissionReasons[stoppedItself]})
+func TestACheckThatCannotApplyIsNoAssumption(t *testing.T) {
+	s := disaster(t, "data-lost").Changed(func(s *harness.Scenario) { s.Recover = emptyRunbook(t) })
+	p, err := newDraftPlan(s, Options{Cluster: "systemd", Members: 1, RestoreOnly: true})
+	if err != nil {
+		t.Fatal(err)
 	}
-	want := []string{"no check of a recovered cluster (the recovery stopped, which omits 7 checks)"}
-	if got := describeOmissions(leftOut, nil); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	got := describeOmissions(p.checks.omitted(), nil)
+	if len(got) != 1 || !strings.HasSuffix(got[0], "(the drill measures only the restore)") {
+		t.Errorf("got %q, want nothing about TLS or the number of members", got)
 	}
 }
