@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -30,10 +31,7 @@ func (a *app) reviewVictims(o diffOptions, diff *drill.ClusterDiff) {
 
 		f := drill.DiffFinding{Text: fmt.Sprintf("%s: the cluster has no victim %s", setting.Place, words.And(gone))}
 		if o.diff.Update && handlesAnyVictim(o.plan, d) {
-			victim, isPlanned := plannedVictims[d.Name]
-			if !isPlanned || !a.acceptsVictim(o, d, victim) {
-				victim = firstHost
-			}
+			victim := cmp.Or(a.victimName(o, d, plannedVictims[d.Name]), a.victimName(o, d, firstHost))
 			err := o.plan.ReplaceValue(d, "victim", victim)
 			if err == nil {
 				f.Text += ", so it is now " + victim
@@ -48,16 +46,28 @@ func (a *app) reviewVictims(o diffOptions, diff *drill.ClusterDiff) {
 }
 
 func (a *app) acceptsVictim(o diffOptions, d planfile.Disaster, victim string) bool {
+	_, err := a.hostnamesWithVictim(o, d, victim)
+	return err == nil
+}
+
+// victimName returns the user's name of a host such as m1, or "" if that host cannot be the disaster's victim.
+func (a *app) victimName(o diffOptions, d planfile.Disaster, host string) string {
+	hostnames, _ := a.hostnamesWithVictim(o, d, host) // nil after an error
+	return hostnames[host]
+}
+
+// hostnamesWithVictim maps the drill's host names to the user's. It returns an error if the disaster cannot have this victim.
+func (a *app) hostnamesWithVictim(o diffOptions, d planfile.Disaster, victim string) (map[string]string, error) {
 	sc, err := a.named(d.Name)
 	if err != nil {
-		return false
+		return nil, err
 	}
 	draft, err := emptyDraft(o.diff.Dir, nil)
 	if err != nil {
-		return false
+		return nil, err
 	}
 	options := optionsOfDraft(draft)
 	options.Victims = []string{victim}
-	_, _, err = drill.VictimChoices(sc, options)
-	return err == nil
+	_, hostnames, err := drill.VictimChoices(sc, options)
+	return hostnames, err
 }

@@ -45,19 +45,26 @@ func TestAGeneratedPlanSurvivesTheReplacementOfAHost(t *testing.T) {
 	writeMembers(t, "db-1", "db-2", "db-3")
 	p.call("init plan --cluster ours", exitHeld)
 	generated := strings.ReplaceAll(fileText(t, file), "\n", "\r\n")
+	expectTexts(t, generated, "victim: db-1", "victim: db-2", "victim: db-3")
+	g.Expect(generated).NotTo(gomega.MatchRegexp(`\bm[123]\b`))
+
 	writeMembers(t, "db-1", "db-2", "db-4")
-	g.Expect(review(generated, true)).To(gomega.BeZero())
+	namesTheLine := gomega.ConsistOf(gomega.HaveField("Text", gomega.MatchRegexp(`firedrill.yaml, line \d+: the cluster has no victim db-3`)))
+	g.Expect(review(generated, false).Differences).To(namesTheLine)
+	g.Expect(fileText(t, file)).To(gomega.Equal(generated))
+
+	g.Expect(review(generated, true).Updated).To(namesTheLine)
+	updated := fileText(t, file)
+	g.Expect(updated).To(gomega.Equal(strings.Replace(generated, "victim: db-3", "victim: db-4", 1)))
 	p.call("test member-unstartable --plan "+file, exitHeld)
 	p.same("the victim", p.jobs[0].Options.Victims, "[db-4]")
 
-	released := strings.Replace(generated, "victim: m3", "victim: db-3", 1) // as 34ccbfc1 wrote it
-	namesTheLine := gomega.ConsistOf(gomega.HaveField("Text", gomega.MatchRegexp(`firedrill.yaml, line \d+: the cluster has no victim db-3`)))
-	g.Expect(review(released, false).Differences).To(namesTheLine)
-	g.Expect(fileText(t, file)).To(gomega.Equal(released))
-	g.Expect(review(released, true).Updated).To(namesTheLine)
-	g.Expect(fileText(t, file)).To(gomega.Equal(generated))
+	released := strings.Replace(generated, "victim: db-3", "victim: m3", 1) // as 2a8ddb1e wrote it
+	g.Expect(review(released, true)).To(gomega.BeZero())
+	p.call("test member-unstartable --plan "+file, exitHeld)
+	p.same("the victim of a released plan", p.jobs[0].Options.Victims, "[db-4]")
 
-	chosen := strings.Replace(generated, "victim: each", "victim: db-3", 1)
+	chosen := strings.Replace(updated, "victim: each", "victim: db-3", 1)
 	g.Expect(review(chosen, true).Differences).To(namesTheLine)
 	g.Expect(fileText(t, file)).To(gomega.Equal(chosen))
 }

@@ -20,8 +20,8 @@ var plannedReplacements = map[string][]harness.Replacement{
 	"member-lost": {harness.ReplacementBooted, harness.ReplacementNew},
 }
 
-// plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. Every cluster accepts
-// these names for its first three hosts, so they stay valid when a host is replaced.
+// plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. The plan has the
+// user's names of these hosts.
 var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
 
 // chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
@@ -54,7 +54,7 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft).WithCache(a.cache))
 	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
-		runbook.Victim = victim
+		runbook.Victim = hostnames[victim]
 	}
 	return nil
 }

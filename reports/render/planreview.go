@@ -39,6 +39,7 @@ func (s Style) planFact(b *strings.Builder, name string, values ...string) {
 // planParts writes all facts of the cluster, its hosts and the runbook.
 func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
 	for _, part := range parts {
+		part = withUserName(part)
 		b.WriteString("\n  " + s.paint(bold, part.Kind+" "+plainLine(part.Name)) + "\n")
 		for _, fact := range part.Facts {
 			for _, value := range fact.Values {
@@ -47,6 +48,19 @@ func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
 			}
 		}
 	}
+}
+
+// withUserName returns a host's part under the user's name. The drill's own name becomes a fact, because the evidence uses it.
+func withUserName(part reports.PlanPart) reports.PlanPart {
+	at := slices.IndexFunc(part.Facts, func(f reports.PlanFact) bool { return f.Name == "host name" })
+	if at < 0 || part.Facts[at].Values[0] == part.Name {
+		return part
+	}
+	userName := part.Facts[at].Values[0]
+	part.Facts = slices.Clone(part.Facts)
+	part.Facts[at] = reports.PlanFact{Name: "internal name", Values: []string{part.Name}}
+	part.Name = userName
+	return part
 }
 
 // planChecks writes the checks of the drills. A brief plan has only those of the first drill.
