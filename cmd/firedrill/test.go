@@ -217,6 +217,7 @@ func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan
 		return err
 	}
 	runner.Parallel = o.parallel
+	runner.Assumptions = &batch.Assumptions{}
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		r := requests[j.Request]
 		return a.addInputs(ctx, j.Options.Batch, drillRun(plan, r.entry, r.options.hosts.flags))
@@ -227,7 +228,7 @@ func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan
 		shown = withoutOtherDisasters(outcomes)
 	}
 	if !a.console.JSON() {
-		a.console.Print("\n" + a.console.Style.Table(shown))
+		a.console.Print("\n" + a.console.Style.Table(shown) + runner.Assumptions.List())
 	}
 	return a.conclude(o.files, outcomes, batch.Count(jobs))
 }

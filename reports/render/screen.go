@@ -14,7 +14,7 @@ const screenRows = 24
 // heldRows is the height of a passed drill's result in a log. With its progress, such a drill takes at most 40 lines.
 const heldRows = 19
 
-// fittedHeld returns the most detailed result of a passed drill that fits the screen. The verdict comes after the details.
+// fittedHeld returns the most detailed result of a passed drill that fits the screen.
 func (s Style) fittedHeld(r reports.Report) string {
 	room := heldRows
 	if s.Width > 0 {
@@ -23,7 +23,7 @@ func (s Style) fittedHeld(r reports.Report) string {
 	for _, result := range sections.HeldOnScreen(r) {
 		last := len(result.Sections) - 1
 		details := s.section(sections.Section{Sections: result.Sections[:last]}, 2)
-		text := joinBlocks([]string{details, s.header(result) + s.section(result.Sections[last], 2)})
+		text := joinBlocks([]string{s.header(result) + s.section(result.Sections[last], 2), details})
 		if s.height(text) <= room || r.GameDay != nil { // a team wants to see its times
 			return text
 		}

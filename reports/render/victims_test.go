@@ -72,3 +72,12 @@ func TestAResultNamesWhatWasNotVaried(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAVerboseResultNamesWhatWasNotVaried(t *testing.T) {
+	r := struckInTurn("h")[0].Report
+	for _, text := range []string{render.Style{Brief: true}.Summary(r), render.Style{}.Short(r)} {
+		if strings.Contains(text, "not varied") {
+			t.Errorf("want no line about variations, got:\n%s", text)
+		}
+	}
+}

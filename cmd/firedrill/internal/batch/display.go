@@ -16,6 +16,7 @@ import (
 // does not pass, as `go test` does with the log of a test.
 type display struct {
 	console       *console.Console
+	assumptions   *Assumptions // may be nil
 	short         bool
 	onlyPhases    bool
 	number, total int // for "drill N of M"; if total is 0, drills are not announced
@@ -27,7 +28,7 @@ type display struct {
 
 func (r Runner) display(j Job) *display {
 	inBatch := r.MoreFollow || j.Options.Batch != nil
-	return &display{console: r.Console, short: inBatch && !r.Console.Verbose && !j.Options.Keep}
+	return &display{console: r.Console, assumptions: r.Assumptions, short: inBatch && !r.Console.Verbose && !j.Options.Keep}
 }
 
 // announce prints the number and the name of a drill that begins.
@@ -112,7 +113,7 @@ func (d *display) result(report reports.Report) {
 		text = "\n" + d.console.Summary(report)
 	case report.Verdict == harness.Held:
 		d.take()
-		text = d.console.Style.Short(report)
+		text = d.shortResult(d.assumptions.collect(report))
 	default:
 		d.release()
 		text = "\n" + d.console.Summary(report) + "\n"
@@ -120,4 +121,20 @@ func (d *display) result(report reports.Report) {
 	if err := d.console.Result(text, console.Line(report)); err != nil {
 		d.console.Complain(err)
 	}
+}
+
+// shortResult returns the result of a passed drill in a batch. That of a safe stop has neither a sentence nor the evidence,
+// because the summary of the batch says why it stopped.
+func (d *display) shortResult(report reports.Report) string {
+	if !stoppedSafely(report) {
+		return d.console.Style.Short(report)
+	}
+	report.Directory = ""
+	report.Unfit = nil // a safe stop has no times that could be unreliable
+	_, afterSentence, _ := strings.Cut(d.console.Style.Short(report), "\n")
+	return afterSentence
+}
+
+func stoppedSafely(r reports.Report) bool {
+	return r.Complication != nil && r.Complication.Outcome == reports.ComplicationStopped
 }

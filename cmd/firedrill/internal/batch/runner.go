@@ -31,6 +31,8 @@ type Runner struct {
 	Journal    *Journal // nil: the drills are not listed for `firedrill check`
 	// Prepare is called just before each job starts. It may be nil.
 	Prepare func(Job) error
+	// Assumptions collects the assumptions that the caller prints at the end. If it is nil, each drill prints all of its own.
+	Assumptions *Assumptions
 }
 
 // Run runs the jobs, and returns their outcomes in order. A job that ran twice (--twice) has two outcomes. Once ctx is done,

@@ -34,33 +34,59 @@ func (o Outcome) stoppedSafely() bool {
 }
 
 // complicationTables returns a table for each scenario that was drilled with complications.
-func complicationTables(drills []Outcome) (tables []Section) {
+func complicationTables(drills []Outcome, out Output) (tables []Section) {
 	var scenarios []string
 	for _, o := range drills {
 		if o.Report.Complication != nil && !slices.Contains(scenarios, o.Scenario) {
 			scenarios = append(scenarios, o.Scenario)
-			tables = append(tables, complicationTable(o.Scenario, drills))
+			tables = append(tables, complicationTable(o.Scenario, drills, out))
 		}
 	}
 	return tables
 }
 
-func complicationTable(scenario string, drills []Outcome) Section {
+// complicationTable returns the outcomes of a scenario's complications. In text, a safe stop takes one line: it has no
+// footnotes, and needs no table if it is the only row.
+func complicationTable(scenario string, drills []Outcome, out Output) Section {
 	t := Section{Title: scenario + " with complications", Columns: []Column{
 		{"complication", HeadingCell}, {"hits", WordCell}, {"outcome", WordCell}, {"why", WordCell},
 	}}
+	var stops []Fact
 	for _, o := range drills {
 		r := withUserNames(o.Report)
 		c := r.Complication
 		if c == nil || o.Scenario != scenario {
 			continue
 		}
-		t.AddRow(string(c.Name)+victimsTag(r), c.Host+c.Backup, complicationWords[c.Outcome].cell, t.footnotes(complicationReasons(o)...))
+		name := string(c.Name) + victimsTag(r)
+		outcome := complicationWords[c.Outcome].cell
+		if out <= Text && o.stoppedSafely() && r.Verdict == harness.Held {
+			why := describeStop(r)
+			t.AddRow(name, c.Host+c.Backup, outcome, why)
+			stops = append(stops, Fact{withComplication(scenario, name), withColon(outcome, why)})
+		} else {
+			t.AddRow(name, c.Host+c.Backup, outcome, t.footnotes(complicationReasons(o)...))
+		}
 	}
 	for _, c := range untriedComplications(scenario, drills) {
 		t.AddRow(c.Name, "", notTried, t.footnotes(c.Value))
 	}
+	if len(t.Rows) == 1 && len(stops) == 1 {
+		return Section{Verbatim: stops}
+	}
 	return t
+}
+
+// maxStopLetters keeps the row of a safe stop on one line.
+const maxStopLetters = 50
+
+// describeStop returns the beginning of the error with which a recovery stopped, or else of the command that failed.
+func describeStop(r reports.Report) string {
+	why := r.Procedure.Detail
+	if r.StoppedAt != nil && r.StoppedAt.Output != "" {
+		why = r.StoppedAt.Output
+	}
+	return words.Clip(words.FirstLine(why), maxStopLetters)
 }
 
 // untriedComplications returns the complications of a scenario that were asked for and are not possible, with the reasons.

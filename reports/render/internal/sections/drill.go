@@ -29,7 +29,9 @@ func Drill(o Outcome, id string, out Output) Result {
 		return failureOnScreen(result, r)
 	}
 	addAssumed(&result, r)
-	result.NotVaried = notVaried(r)
+	if out != Screen {
+		result.NotVaried = notVaried(r)
+	}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	if r.GameDay != nil {

@@ -45,7 +45,7 @@ func (o Outcome) verdict() string {
 func Drills(drills []Outcome, out Output) Result {
 	index := indexOf(drills)
 	kubernetes := kubernetesTable(drills)
-	troubles := Section{Sections: complicationTables(drills)}
+	troubles := Section{Sections: complicationTables(drills, out)}
 	victims := victimsSentences(drills)
 	index.Warnings = otherEtcdOfAll(drills)
 	if out <= Text {
