@@ -26,13 +26,20 @@ check_join() {
     # etcd creates a new log next to its directory, and renames it.
     [[ $wal_dir ]] || return 0
     ! mountpoint -q "$wal_dir" || problem "$wal_dir is a mount point, so it cannot be replaced"
-    [[ $parent == "$data_dir" ]] || etcd_may -w "$(nearest_directory "${parent:-/}")" ||
+    [[ $parent == "$data_dir" ]] || has_new_log_disk || etcd_may -w "$(nearest_directory "${parent:-/}")" ||
         problem "etcd cannot create its log: the user $user must be able to write to $parent"
+}
+
+# has_new_log_disk reports whether the log will be on a file system that has no files yet. Such a one belongs to root.
+has_new_log_disk() {
+    local parent=${wal_dir%/*}
+    [[ $parent ]] && mountpoint -q "$parent" && [[ -z $(find "$parent/" -mindepth 1 -maxdepth 1 ! -name lost+found) ]]
 }
 
 # prepare_join INITIAL_CLUSTER
 prepare_join() {
     enter_phase clearing
+    if [[ $user ]] && has_new_log_disk; then chown "$user" "${wal_dir%/*}"; fi
     edit_settings "$state_file" "$state_edit"
     edit_settings "$members_file" "${members_edit//@MEMBERS@/$1}"
     discard_staged_files
