@@ -58,7 +58,7 @@ func packingsOf(ev *harness.Evidence, b *harness.Backup) []string {
 		for _, c := range ev.Calls {
 			if namesFile(c, f.Path) && mayConsume(c) {
 				used = append(used, f.Packed)
-				isKnown = isKnown || consumes(c) && hasUnpacked == (f.Packed != "")
+				isKnown = isKnown || (consumes(c) && hasUnpacked == (f.Packed != ""))
 			}
 		}
 	}
