@@ -14,6 +14,10 @@ type Batch struct {
 	// Plan identifies the plan of `firedrill test`, and WithoutRunbook has the disasters that it leaves out.
 	Plan           string   `json:"plan,omitempty"`
 	WithoutRunbook []string `json:"without_runbook,omitempty"`
+	// RetentionDrill is the title of the plan's drill that runs the user's backup job among old backups, and while etcd is down.
+	// OmitsRetention is true in the plan's other drills. Both are absent if every drill has those runs, as in older versions.
+	RetentionDrill string `json:"retention_drill,omitempty"`
+	OmitsRetention bool   `json:"omits_retention,omitempty"`
 	// RPO is the plan's recovery point objective, in milliseconds. It is only recorded: no drill checks it.
 	RPO int64 `json:"rpo_ms,omitempty"`
 	// RunbookSHA256 and Checksums identify the inputs of a plan's drill when it began. The keys of Checksums name the other inputs,

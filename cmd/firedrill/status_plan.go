@@ -64,6 +64,7 @@ func (a *app) statusPlan(file string) (*status.Plan, error) {
 		}
 		p.WithoutRunbook = except(p.WithoutRunbook, []string{d.Name})
 	}
+	p.RetentionDrill = a.retentionDrill(withoutFlags, plan)
 	p.IsImported = cluster.IsImported()
 	p.HasJob = cluster.Job != ""
 	p.HasStarterJob = cluster.HasStarterJob()

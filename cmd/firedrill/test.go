@@ -151,14 +151,11 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 		if (len(o.disasters) > 0 && !slices.Contains(o.disasters, d.Name)) || !selected.mayHave(d.Name) {
 			continue
 		}
-		r, err := a.requestOf(c, d)
+		r, isWanted, err := a.requestOfEntry(c, plan, d)
 		if err != nil {
 			return err
 		}
-		if r.options.variesVictims() && !plan.Entries(d.Name)[0].Is(d) { // the loss of every host has no other choice
-			r.options.victims = []string{allVictims}
-		}
-		if !r.disaster.Settings["victim"].FromFlag || r.options.entryIn(plan, r.scenario).Is(d) {
+		if isWanted {
 			requests = append(requests, r)
 		}
 	}
@@ -184,8 +181,11 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 	if err != nil {
 		return err
 	}
+	retentionDrill := a.retentionDrill(c, plan)
 	for i, j := range jobs {
 		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
+		j.Options.Batch.RetentionDrill = retentionDrill
+		j.Options.Batch.OmitsRetention = retentionDrill != "" && j.Titles()[0] != retentionDrill
 		j.Options.Batch.RPO = rpoOf(plan).Milliseconds()
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}

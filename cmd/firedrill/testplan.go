@@ -58,6 +58,17 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 	return r, err
 }
 
+// requestOfEntry is requestOf for a disaster that may have two entries. isWanted is false if --victim selects the other one.
+func (a *app) requestOfEntry(test *cobra.Command, plan planfile.Plan, d planfile.Disaster) (r request, isWanted bool, err error) {
+	if r, err = a.requestOf(test, d); err != nil {
+		return r, false, err
+	}
+	if r.options.variesVictims() && !plan.Entries(d.Name)[0].Is(d) { // the loss of every host has no other choice
+		r.options.victims = []string{allVictims}
+	}
+	return r, !r.disaster.Settings["victim"].FromFlag || r.options.entryIn(plan, r.scenario).Is(d), nil
+}
+
 // entryIn returns the plan's entry of a disaster for the hosts of --victim. It is empty if the plan lacks the disaster.
 func (o *drillFlags) entryIn(plan planfile.Plan, sc harness.Scenario) planfile.Disaster {
 	if entries := plan.Entries(sc.Name); len(entries) > 1 && o.choosesAllHosts(sc) {

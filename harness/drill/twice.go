@@ -58,6 +58,10 @@ func runTwice(ctx context.Context, rt harness.Runtime, p plan, o Options) (_ rep
 	if o.FirstHeld != nil {
 		o.FirstHeld(report)
 	}
+	if o.Batch != nil && o.Batch.RetentionDrill != "" { // a plan tests the retention once
+		o.Batch = new(*o.Batch)
+		o.Batch.OmitsRetention = true
+	}
 	second := newDrill(p, o)
 	second.occurrence = harness.SecondTime
 	second.recorder.DatabaseBytes = first.recorder.DatabaseBytes

@@ -143,7 +143,7 @@
       holds-if: A usable backup from your own backup job survives the disaster, and the job's own run in it.
       remedy: Make the job copy each backup to a bucket, or to a machine outside the cluster. Remove or overwrite a backup only after the new one is verified.
     - check: backup-job-works
-      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled, and does not destroy its newest good backup when pruning old backups or while etcd is down.
+      holds-if: The backup job still works on each host, with its old credentials. Your own job is still scheduled. Where tested, it keeps its newest good backup when it prunes, and while etcd is down.
       remedy: Keep the job's endpoint, user and client certificate working. Renew that certificate with those of the members.
     - check: certificates-valid
       holds-if: The certificates of the members, and of the clients on their hosts, are valid for more than a day. Clients accept the members' certificates.

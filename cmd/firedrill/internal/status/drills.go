@@ -121,6 +121,9 @@ func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Ru
 			row.Changes = append(row.Changes, "strict")
 		}
 	}
+	if row.State == Passed && r.Batch.OmitsRetention && p.requiresRetention(&planned) {
+		row.Changes = append(row.Changes, retentionChange)
+	}
 	row.applyChanges()
 	if row.State == Passed {
 		row.describePass()
@@ -128,6 +131,14 @@ func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Ru
 		row.Detail += " (an older version recorded fewer inputs)"
 	}
 	return row
+}
+
+// retentionChange describes a pass that left the tests of the backup job to a drill that no longer has them.
+const retentionChange = "it now tests the backup job's retention"
+
+// requiresRetention reports whether a planned drill must run the backup job among old backups, and while etcd is down.
+func (p *Plan) requiresRetention(planned *reports.Report) bool {
+	return p.RetentionDrill == "" || p.RetentionDrill == titleOf(planned)
 }
 
 func inputsOf(b *harness.Batch) reports.PlanInputs {

@@ -39,6 +39,7 @@ type Plan struct {
 	Inputs         []Inputs                     // of each of Drills
 	Limits         []Limits                     // of each of Drills
 	IsPrivate      []func(context.Context) bool // whether each of Drills needs the private salt; it searches the inputs
+	RetentionDrill string                       // as in harness.Batch
 	Obstacles      []Obstacle
 	Unwritten      []Unwritten
 	WithoutRunbook []string

@@ -110,8 +110,10 @@
 // After the recovery, and outside the measured time, the job runs with old backups in place. The newest is real, and the rest are
 // tiny placeholders with realistic names, ages and owners. The runbook never sees them.
 //
-// They cover 400 consecutive runs in a directory, 110 on a CronJob volume, and 32 in a bucket. A few older ones reach back 400
-// days. `backup-job-works` fails if the job:
+// `firedrill test` has this run, and the run in an outage, in only one drill of a plan: see harness.Batch.RetentionDrill.
+//
+// The placeholders cover 400 consecutive runs in a directory, 110 on a CronJob volume, and 32 in a bucket. A few older ones
+// reach back 400 days. `backup-job-works` fails if the job:
 //
 //   - leaves no new backup, although it does so without the placeholders
 //   - prunes by name when names do not sort chronologically, as with `%d-%m-%Y`

@@ -45,6 +45,10 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	}
 
 	h := j.newHistory(a)
+	if b := j.site.Recorder.Evidence().Batch; b != nil && b.OmitsRetention {
+		return nil, j.omitRetention(ctx, h, b.RetentionDrill)
+	}
+
 	next := scene{age: 1}
 	switch {
 	case len(h.datedBackups()) > 0:
@@ -66,6 +70,15 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 		return nil, err
 	}
 	return f, h.arrange(ctx, scene{age: 1}) // a second disaster must not find placeholders
+}
+
+// omitRetention takes the place of tryRetention if a different drill of the plan has those runs.
+func (j *Job) omitRetention(ctx context.Context, h *history, testedBy string) error {
+	j.site.Recorder.AddAssumption("the backup job keeps its newest backup when it prunes, and while etcd is down (only the drill %q tests that)", testedBy)
+	if len(h.datedBackups()) == 0 {
+		return nil
+	}
+	return h.arrange(ctx, scene{age: 1}) // a second disaster finds the same files as after those runs
 }
 
 // tryAmongOldBackups runs the job on a full history. It returns the ages that the surviving backups have at the next run.

@@ -1,0 +1,43 @@
+package main
+
+import (
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// retentionDrill returns the title of the one drill of a plan that runs the backup job among old backups, and while etcd is down.
+// It is the first drill that can, whichever drills the command selects, so that test and status agree. The result is "" if the
+// cluster has no job, or if no drill is certain to run it after the recovery. No drill omits those runs then.
+func (a *app) retentionDrill(test *cobra.Command, plan planfile.Plan) string {
+	for _, d := range plan.Disasters {
+		r, isWanted, err := a.requestOfEntry(test, plan, d)
+		if err != nil || !isWanted || !exists(r.options.runbook.path) { // an error stops only a command that selects this disaster
+			continue
+		}
+		if cluster, err := drill.ReadCluster(r.options.drill); err != nil || cluster.Job == "" {
+			return "" // all disasters have the same cluster
+		}
+
+		aims, _ := r.options.aims(r.scenario) // as above
+		for _, aim := range aims {
+			if j := (batch.Job{Scenario: r.scenario, Options: aim.drill}); runsJobAfterRecovery(j) {
+				return j.Titles()[0]
+			}
+		}
+	}
+	return ""
+}
+
+// runsJobAfterRecovery reports whether a drill without a complication is certain to have the check backup-job-works. Unlike
+// drill.Checks, it does not parse the runbook.
+func runsJobAfterRecovery(j batch.Job) bool {
+	mayLoseJob := drill.ReplacementOf(j.Scenario, j.Options) == harness.ReplacementNone
+	return !mayLoseJob && slices.Contains(j.Scenario.Promises, harness.Check(check.BackupJobWorks{}))
+}
