@@ -115,18 +115,30 @@ func redundancyOf(r reports.Report) Figure {
 	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": all members healthy and in sync"}}
 }
 
-// sinceStrike converts a time measured from the start of the procedure to one measured from the fault. 0 stays 0. zero names
-// the reference point, which remains the procedure for older reports that lack the timestamps.
+// sinceStrike converts a time measured from the start of the procedure to one measured from the fault, without the harness
+// overhead. 0 stays 0. zero names the reference point, which remains the procedure for older reports that lack the timestamps.
 func sinceStrike(r reports.Report, phase int64) (ms int64, zero string) {
-	struck, wasStruck := r.Moments[string(harness.Struck)]
-	began, hasBegun := r.Moments[string(harness.ProcedureBegan)]
+	_, wasStruck := r.Moments[string(harness.Struck)]
+	_, hasBegun := r.Moments[string(harness.ProcedureBegan)]
 	switch known := wasStruck && hasBegun; {
 	case !known && r.Procedure.Outcome != "none":
 		return phase, "the procedure began"
 	case known && phase > 0:
-		phase += began - struck
+		phase += untilProcedure(r)
 	}
 	return phase, "the fault"
+}
+
+// untilProcedure returns the time from the fault to the start of the procedure, without the overhead that outage.Own subtracts
+// from the recovery time. What remains is the time to detect the disaster.
+func untilProcedure(r reports.Report) int64 {
+	at := func(m harness.Mark) int64 { return r.Moments[string(m)] }
+	if len(r.Steps) == 0 || r.GameDay != nil { // nobody has waited for the drill
+		return at(harness.ProcedureBegan) - at(harness.Struck)
+	}
+	tookEffect := max(at(harness.Struck), at(harness.TookEffect))
+	detected := max(tookEffect, at(harness.Detected), at(harness.QuorumLost), at(harness.ElectionAwaited))
+	return max(0, min(detected, at(harness.ProcedureBegan))-tookEffect)
 }
 
 func procedureOf(r reports.Report) Figure {

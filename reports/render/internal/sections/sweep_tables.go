@@ -197,11 +197,11 @@ func (g group) everyRun() Section {
 	return t.withoutEmptyFigures()
 }
 
-// redundantAfterStrike returns the time from the fault to full redundancy, or 0 if it is not known. A run records
-// redundancy from the procedure's beginning, and the first write from both moments.
+// redundantAfterStrike returns the time from the fault to full redundancy without the harness overhead, or 0 if it is not known.
+// A run records redundancy from the procedure's beginning, and the first write from both moments.
 func redundantAfterStrike(r policy.Run) int64 {
 	if r.Recovered == 0 || r.Phases[policy.Ack] == 0 || r.Phases[policy.Redundancy] == 0 {
 		return 0
 	}
-	return r.Recovered - r.Phases[policy.Ack] + r.Phases[policy.Redundancy]
+	return r.Recovered - r.Own - r.Phases[policy.Ack] + r.Phases[policy.Redundancy]
 }
