@@ -28,7 +28,7 @@ fetch_snapshot() {
 }
 
 # discard_download makes room for the next call of fetch_snapshot.
-discard_download() { rm -rf "$scratch"/{download,.decrypted,.unpacked,.archive}; }
+discard_download() { rm -rf "$scratch"/{download,.plaintext,.header,.decrypted,.unpacked,.archive}; }
 
 # warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
 warn_of_other_clusters() {
@@ -99,17 +99,38 @@ read_on_host() {
 
 run_aws() { run_here /dev/null "$scratch/aws-output" aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} "$@"; }
 
-# decrypt NAME reads an encrypted backup to its end, so it finds any damage.
+# decrypt NAME reads an encrypted backup to its end, so it finds any damage. It extracts a tar archive in the same pass,
+# but the files are used only if both age and tar have succeeded.
 decrypt() {
+    local reader status=0
     read_hex 0
     [[ $hex == 6167652d ]] || return 0 # "age-"
     command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
     find_key || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
     echo "Decrypting $1."
-    run_age "$snapshot" "$scratch/.decrypted" ||
+    mkfifo "$scratch/.plaintext" || die "cannot write to ${scratch%/*}"
+    store_plaintext <"$scratch/.plaintext" 3<&- 4>&- &
+    reader=$!
+    run_age "$snapshot" "$scratch/.plaintext" || status=$?
+    wait "$reader" || status=$?
+    ((status == 0)) ||
         die "cannot decrypt $1 into ${scratch%/*}: it is damaged, $age_identity is the wrong key, or the disk is full. Nothing was changed."
-    replace_snapshot "$scratch/.decrypted"
+    if [[ -d $scratch/.archive ]]; then use_extracted_snapshot "$1"; else replace_snapshot "$scratch/.decrypted"; fi
 }
+
+# store_plaintext extracts its input if that is a tar archive, and otherwise copies it to a file.
+store_plaintext() {
+    local snapshot=$scratch/.header
+    dd of="$snapshot" bs=1 count=512 2>/dev/null || return # head may consume more than it prints
+    if is_tar; then
+        mkdir "$scratch/.archive" && cat "$snapshot" - | extract_archive
+    else
+        cat "$snapshot" - >"$scratch/.decrypted"
+    fi
+}
+
+# extract_archive also reads the padding at which tar stops, so that age can verify the end of the file.
+extract_archive() { tar -xf - -C "$scratch/.archive" && cat >/dev/null; }
 
 # replace_snapshot FILE frees the space of this run's former copy.
 replace_snapshot() {
@@ -137,7 +158,7 @@ check_backup_tools() {
 
 # unpack NAME sets snapshot to the snapshot inside a compressed file or a tar archive.
 unpack() {
-    local program='' file found=()
+    local program=''
     read_hex 0
     case $hex in
         1f8b*) program='gzip' ;;
@@ -152,18 +173,28 @@ unpack() {
     elif [[ $program ]]; then
         die "$1 is compressed with $program, which this machine lacks"
     fi
-    read_hex 257
-    if [[ $hex == 75737461 ]]; then # "ustar"
+    if is_tar; then
         mkdir "$scratch/.archive"
         run_here "$snapshot" /dev/null tar -xf - -C "$scratch/.archive" || die "tar cannot unpack $1 into ${scratch%/*}"
-        while IFS='' read -r file; do
-            ! is_snapshot "$file" || found+=("$file")
-        done < <(find "$scratch/.archive" -type f ! -name files.tar.gz)
-        ((${#found[@]} == 1)) || die "$1 must contain exactly one snapshot, but has ${#found[@]}"
-        replace_snapshot "${found[0]}"
-        [[ ! -f $scratch/.archive/files.tar.gz ]] || has_host_files=yes
+        use_extracted_snapshot "$1"
     fi
     is_snapshot "$snapshot" || die "$1 is not a complete etcd snapshot: it may be truncated, encrypted, or a copy of member/snap/db"
+}
+
+# use_extracted_snapshot NAME sets snapshot to the only one among the files of an archive.
+use_extracted_snapshot() {
+    local file found=()
+    while IFS='' read -r file; do
+        ! is_snapshot "$file" || found+=("$file")
+    done < <(find "$scratch/.archive" -type f ! -name files.tar.gz)
+    ((${#found[@]} == 1)) || die "$1 must contain exactly one snapshot, but has ${#found[@]}"
+    replace_snapshot "${found[0]}"
+    [[ ! -f $scratch/.archive/files.tar.gz ]] || has_host_files=yes
+}
+
+is_tar() {
+    read_hex 257
+    [[ $hex == 75737461 ]] # "ustar"
 }
 
 # read_hex OFFSET sets hex to four bytes of the snapshot.

@@ -193,6 +193,32 @@ func TestSnapshotsAreRecognizedByTheirContent(t *testing.T) {
 	})
 }
 
+// The stand-in for age removes a prefix. Like age, it may report damage only after it has printed all that tar reads.
+func TestAnEncryptedBackupIsUsedOnlyIfAllOfItIsDecrypted(t *testing.T) {
+	const (
+		prepare = `mkdir tmp; scratch=$PWD/tmp; prepare_jobs; head -c 16416 /dev/urandom >db; touch files.tar.gz key; age_identity=key
+			age() { tail -c +5 && [[ ! -e damaged ]]; }
+			encrypt() { { printf age-; cat; } >given; }`
+		open    = `; snapshot=given; decrypt given; unpack given; cmp "$snapshot" db && echo "same, files: $has_host_files"`
+		archive = "tar -c files.tar.gz db"
+		refused = "cannot decrypt given .* Nothing was changed.\nexit status 1$"
+	)
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		archive + " | encrypt" + open: "same, files: yes\n$",
+		archive + ` | encrypt; snapshot=given; decrypt given; cmp "$snapshot" db && echo one pass`: "one pass\n$",
+		"{ " + archive + "; head -c 300000 /dev/zero; } | encrypt" + open:                          "same, files: yes\n$",
+		"encrypt <db" + open:                 "same, files: \n$",
+		archive + " | gzip | encrypt" + open: "gzip.*same, files: yes\n$",
+
+		"touch damaged; " + archive + " | encrypt" + open:        refused,
+		"touch damaged; encrypt <db" + open:                      refused,
+		archive + " >whole; head -c 9000 whole | encrypt" + open: refused,
+		"age() { return 1; }; encrypt <db" + open:                refused,
+		"cp db other; tar -c db other | encrypt" + open:          "exactly one snapshot, but has 2",
+		"encrypt </dev/null" + open:                              "not a complete etcd snapshot",
+	})
+}
+
 func TestLoginIsLeftToSSH(t *testing.T) {
 	const show = `ssh() { echo "$*"; }; `
 	expectCalls(t, generate(t, samples+"tls", "data-lost"), show, map[string]string{
