@@ -23,6 +23,7 @@ func TestEveryFormatOfAPassSaysWhatItAssumed(t *testing.T) {
 		"text": render.Style{}.Summary(r), "screen": render.Style{Brief: true}.Summary(r), "batch": render.Style{}.Short(r),
 		"Markdown": render.Markdown(drills), "HTML": html.String(), "JUnit": junit.String(),
 	} {
+		text = strings.ReplaceAll(text, "</li>\n<li>", "; ")
 		if got := strings.Count(text, "a prepared replacement; a simulated kubelet"); got != 1 {
 			t.Errorf("%s: got the assumptions %d times, want once", format, got)
 		}

@@ -24,6 +24,7 @@ type seen struct {
 	Pale       []string `json:"pale"`       // those without enough contrast
 	Outside    []string `json:"outside"`    // words in pictures that stick out of the window
 	Crossed    []string `json:"crossed"`    // words in pictures that run into each other
+	Broken     []string `json:"broken"`     // words that continue on the next line
 	Background string   `json:"background"` // of the page
 	Hidden     int      `json:"hidden"`     // tables that cannot be seen
 }
@@ -31,8 +32,15 @@ type seen struct {
 // look measures what a reader would see after opening the appendices: it walks over every piece of text.
 const look = `(() => {
   ` + browser.Contrasts + `
+  // A path or a URL may be longer than a line, and must then break somewhere.
+  const brokenWords = node => [...node.data.matchAll(/(?<=^|\s)\p{L}{2,20}(?=[.,:;]?(\s|$))/gu)].filter(word => {
+    const range = new Range();
+    range.setStart(node, word.index);
+    range.setEnd(node, word.index + word[0].length);
+    return new Set([...range.getClientRects()].filter(r => r.width > 0).map(r => r.top)).size > 1;
+  }).map(word => word[0]);
   for (const appendix of document.querySelectorAll('details.appendix')) appendix.open = true;
-  const out = { texts: 0, pale: [], outside: [], crossed: [], hidden: 0 };
+  const out = { texts: 0, pale: [], outside: [], crossed: [], broken: [], hidden: 0 };
   const walk = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   while (walk.nextNode()) {
     const e = walk.currentNode.parentElement, text = walk.currentNode.data.trim();
@@ -43,6 +51,7 @@ const look = `(() => {
     if (ratio < 4.5) out.pale.push(ratio.toFixed(2) + ': ' + text);
     const r = e.getBoundingClientRect();
     if (svg && (r.left < 0 || r.right > document.documentElement.clientWidth + 0.5)) out.outside.push(text);
+    if (!svg && text.length < 300) out.broken.push(...brokenWords(walk.currentNode)); // longer texts take minutes to measure
   }
   for (const chart of document.querySelectorAll('svg')) {
     const words = [...chart.querySelectorAll('text')].filter(e => e.checkVisibility()).map(e => [e, e.getBoundingClientRect()]);
@@ -66,10 +75,10 @@ type view struct {
 // views are those that a page is looked at: all of them where a page is as people
 // will have it, and the narrowest where it is an odd one.
 func views(name string) []view {
-	if name == "crowded game day" {
+	if name == "crowded game day" || name == "script" {
 		return []view{{360, "dark"}, {1280, "light"}}
 	}
-	if slices.Contains([]string{"drill", "drills", "sweep", "game day", "record", "runbook", "Kubernetes", "rehearsal"}, name) {
+	if slices.Contains([]string{"drill", "drills", "sweep", "game day", "record", "record of a plan", "runbook", "Kubernetes", "rehearsal"}, name) {
 		return []view{{360, "light"}, {360, "dark"}, {768, "light"}, {1280, "light"}, {1280, "dark"}}
 	}
 	return []view{{360, "dark"}}
@@ -118,6 +127,7 @@ func TestTheAnswerNeedsNoScrollingInABrowser(t *testing.T) {
 	})(document.querySelector(%q))`
 	for name, answer := range map[string]string{
 		"plan": ".overview table", "cause": ".verdict", "sweep": ".verdict", "search": ".list", "rehearsal": ".figures", "bad rehearsal": ".notice",
+		"script": ".figures",
 	} {
 		path := filepath.Join(t.TempDir(), "page.html")
 		if err := os.WriteFile(path, []byte(all[name]), 0o644); err != nil {
@@ -127,6 +137,12 @@ func TestTheAnswerNeedsNoScrollingInABrowser(t *testing.T) {
 			w.Do(browser.Wide(width, 800), chromedp.Navigate((&url.URL{Scheme: "file", Path: path}).String()))
 			if !browser.Value[bool](w, fmt.Sprintf(inView, answer)) {
 				t.Errorf("%s, %d pixels: %s does not fit the first screen", name, width, answer)
+			}
+		}
+		if name == "script" {
+			w.Do(browser.Wide(1366, 768))
+			if !browser.Value[bool](w, fmt.Sprintf(inView, ".timeline figure")) {
+				t.Error("the timeline of a passed drill does not fit the first screen of a laptop")
 			}
 		}
 	}
@@ -166,6 +182,9 @@ func (s seen) legible(t *testing.T) {
 	}
 	for _, words := range s.Crossed {
 		t.Errorf("run into each other: %s", words)
+	}
+	for _, word := range s.Broken {
+		t.Errorf("breaks in the middle: %s", word)
 	}
 	for _, text := range s.Outside {
 		t.Errorf("sticks out of the window: %s", text)

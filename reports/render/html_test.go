@@ -53,6 +53,7 @@ func pages(t *testing.T) map[string]string {
 		"drill":                      drillsPage(t, one(restored())),
 		"drills":                     drillsPage(t, outcomes()),
 		"empty report":               drillsPage(t, one(reports.Report{Schema: 1, Scenario: "nothing-seen"})),
+		"script":                     drillsPage(t, one(scripted())),
 		"runbook":                    drillsPage(t, one(stopped())),
 		"crowded runbook":            drillsPage(t, one(crowded(stopped()))),
 		"hostile runbook":            drillsPage(t, one(poisoned(attack, stopped()))),
@@ -62,6 +63,7 @@ func pages(t *testing.T) map[string]string {
 		"hostile drill":              drillsPage(t, one(hostile())),
 		"hostile sweep":              sweepPage(t, poisoned(attack, swept(5, false)), nil),
 		"record":                     recordPage(t),
+		"record of a plan":           planRecordPage(t),
 		"Kubernetes":                 drillsPage(t, one(disturbed())),
 		"Kubernetes, several drills": drillsPage(t, append(one(disturbed()), one(withKubernetes())...)),
 

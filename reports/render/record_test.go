@@ -65,3 +65,22 @@ func TestRecordHasTheFiguresOfAPolicyWithoutTargets(t *testing.T) {
 	}
 	wantPhrases(t, body(page.String()), "A restore of 8.0 MiB took up to", "can lose 7 days", "<dt>Failure simulated</dt><dd>data-lost</dd>")
 }
+
+// planRecordPage returns the record of a plan whose drill has a long name.
+func planRecordPage(t *testing.T) string {
+	t.Helper()
+	drill := restored()
+	pass := document.Document{Drill: &drill}
+	record := render.Record{Exercises: []document.Document{pass}, Operator: "sre"}
+	record.Status.Answer = "NOT READY"
+	record.Status.Drills = []render.RecordRow{
+		{Name: "member-lost (kv2 is lost), booted replacement", State: "passed", When: "2026-11-25 20:14 UTC", Detail: "6.42 s", Exercise: pass.ID()},
+		{Name: "quorum-lost with host-unreachable (kv1 survives), booted replacement", State: "never run", IsOpen: true},
+	}
+
+	var page strings.Builder
+	if err := render.RecordHTML(&page, record); err != nil {
+		t.Fatal(err)
+	}
+	return page.String()
+}

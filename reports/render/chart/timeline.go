@@ -22,6 +22,7 @@ type Timeline struct {
 // over all of them.
 type Lane struct {
 	Name   string
+	Label  string // a line of text above the bars, which are then thin
 	Bars   []Bar
 	Points []Point
 }
@@ -70,7 +71,7 @@ func (t Timeline) SVG() string {
 	top := float64(flagsHeight)
 	y := top
 	for _, lane := range t.Lanes {
-		y += lane.height() + laneGap
+		y += lane.height()
 	}
 	if len(t.Moments) > 0 {
 		y += momentsHeight
@@ -85,24 +86,34 @@ func (t Timeline) SVG() string {
 	}
 	c.axis(between(t.From-t.Origin, t.To-t.Origin), top, bottom, clock)
 	y = top + laneGap/2.0
+	var labelled canvas // drawn last, so that no flag crosses a label
 	for _, lane := range t.Lanes {
-		t.lane(&c, scale, lane, y)
-		y += lane.height() + laneGap
+		if lane.Label == "" {
+			t.lane(&c, scale, lane, y)
+		} else {
+			t.labelledLane(&labelled, scale, lane, y)
+		}
+		y += lane.height()
 	}
 	if len(t.Moments) > 0 {
 		t.moments(&c, scale, y)
 	}
 	t.flags(&c, scale, bottom)
+	c.b.WriteString(labelled.b.String())
 	return c.close()
 }
 
 const momentsHeight = 30
 
+// height includes the gap to the next lane.
 func (l Lane) height() float64 {
-	if slices.ContainsFunc(l.Bars, func(b Bar) bool { return b.Key != "" }) {
-		return laneHeight + keysHeight
+	switch {
+	case l.Label != "":
+		return labelledHeight
+	case slices.ContainsFunc(l.Bars, func(b Bar) bool { return b.Key != "" }):
+		return laneHeight + keysHeight + laneGap
 	}
-	return laneHeight
+	return laneHeight + laneGap
 }
 
 // place returns a bar's position and width as percentages. ok is false if the bar is not visible.

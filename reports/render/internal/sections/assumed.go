@@ -13,6 +13,7 @@ func assumedOf(r reports.Report) string { return strings.Join(r.Assumed, "; ") }
 // addAssumed adds the assumptions to a header. In a pass they replace the warning about another etcd, which is one of them.
 func addAssumed(result *Result, r reports.Report) {
 	result.Assumed = assumedOf(r)
+	result.Assumptions = r.Assumed
 	if r.Verdict == harness.Held && result.Assumed != "" {
 		result.OtherEtcd = ""
 	}

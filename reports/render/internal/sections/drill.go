@@ -32,6 +32,9 @@ func Drill(o Outcome, id string, out Output) Result {
 	if out != Screen {
 		result.NotVaried = notVaried(r)
 	}
+	if out == HTML && r.GameDay == nil {
+		return c.page(result)
+	}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
 	if r.GameDay != nil {
@@ -66,8 +69,6 @@ func Drill(o Outcome, id string, out Output) Result {
 	add(markdownDeviations(r.Runbook)...)
 	if r.GameDay != nil && out == Markdown {
 		add(c.afterAction(o.Comparison)...)
-	} else if r.GameDay == nil && out == HTML {
-		add(c.stepsTable())
 	}
 	if out == HTML {
 		add(c.backupsTable(), c.fetchesTable())

@@ -11,16 +11,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
+// untestedRecovery returns the only figure of a drill that ended before its disaster, and nil for other drills.
+func untestedRecovery(r reports.Report) []Figure {
+	var reason string
+	switch {
+	case endedWithoutApplication(r):
+		reason = "an application was not ready"
+	case endedWithoutBackup(r):
+		reason = "there was no backup"
+	case neverBooted(r):
+		reason = "the cluster did not start"
+	default:
+		return nil
+	}
+	return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because " + reason}}}
+}
+
 // figuresOf returns the measurements of a drill. Phases that did not occur are left out.
 func figuresOf(r reports.Report) []Figure {
-	if endedWithoutApplication(r) {
-		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because an application was not ready"}}}
-	}
-	if endedWithoutBackup(r) {
-		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because there was no backup"}}}
-	}
-	if neverBooted(r) {
-		return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because the cluster did not start"}}}
+	if untested := untestedRecovery(r); untested != nil {
+		return untested
 	}
 	figures := slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r))
 	if r.Schedule != nil { // a chaos drill has no single fault or recovery to measure from

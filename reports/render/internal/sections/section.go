@@ -32,9 +32,11 @@ type Result struct {
 	Line          int
 	Because       string   // the finding that decided a verdict other than held
 	Others        string   // the other required checks that did not pass, in one line
+	Remedy        string   // for that finding, if no cause is known; only in HTML
 	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run
 	Assumed       string   // the conditions that the drill provided
+	Assumptions   []string // the same as a list, for HTML
 	NotVaried     string   // the variations of a disaster that were not tested
 	Remarks       []string // shown only in HTML and Markdown
 	Sections      []Section
@@ -65,7 +67,7 @@ type Section struct {
 	Sections   []Section
 	Results    []Result
 
-	Class string // in HTML: "columns", "debrief", "folded", "computed", "conditions", "overview" or "small-pictures"
+	Class string // in HTML: "columns", "debrief", "folded", "computed", "conditions", "overview", "timeline" or "small-pictures"
 	// Appendix collapses a top-level section in HTML and Markdown. It appears in print only if the reader has expanded it.
 	Appendix bool
 }
@@ -77,13 +79,19 @@ func (s Section) Empty() bool {
 	return parts == 0 && !slices.ContainsFunc(s.Sections, func(s Section) bool { return !s.Empty() })
 }
 
+// folded returns an inner section of which HTML shows only the title until it is expanded.
+func (s Section) folded() Section {
+	s.Class = "folded"
+	return s
+}
+
 // Fact is a value with its name.
 type Fact struct{ Name, Value string }
 
 // Figure is a measured value. An HTML report shows it as a card.
 type Figure struct {
 	Name, Value string
-	Class       string   // CSS classes of the value: "none" if it is not a number, "bad", both or neither
+	Class       string   // CSS classes of the value: "none" if it is not a number, and "bad" or "unknown"
 	Notes       []string // text that follows the value
 }
 

@@ -30,19 +30,31 @@ type SourceExit struct {
 var effectRoom = Room{Letters: 300, DiffLetters: 120, DiffLines: 4}
 
 // sourcesOf returns the runbook's source files. All files are collapsed if the drill passed. Otherwise only the first file and
-// files with a marked line are expanded.
-func sourcesOf(r reports.Report) (s Section) {
+// files with a marked line are expanded. A library's files are always collapsed, and those without a mark share one entry.
+func sourcesOf(r reports.Report) Section {
+	s := Section{Title: "The runbook"}
+	library := Section{Title: "Files of the library"}.folded()
 	for i, source := range r.Sources {
 		file := Section{Title: source.Name, Source: sourceLines(r, source)}
 		if source.Cut {
 			file.Note = "The rest of the file is not shown."
 		}
-		if marked := slices.ContainsFunc(file.Source, func(l SourceLine) bool { return l.Mark != "" }); r.Verdict == harness.Held || (i > 0 && !marked) {
-			file.Class = "folded"
+
+		marked := lists.Find(file.Source, func(l SourceLine) bool { return l.Mark != "" })
+		inLibrary := i > 0 && strings.Contains("/"+source.Name, "/lib/")
+		switch {
+		case inLibrary && marked == nil:
+			library.Sections = append(library.Sections, file.folded())
+		case inLibrary:
+			file.Title += fmt.Sprintf(": line %d %s", marked.Number, marked.Mark)
+			s.Sections = append(s.Sections, file.folded())
+		case r.Verdict == harness.Held || (i > 0 && marked == nil):
+			s.Sections = append(s.Sections, file.folded())
+		default:
+			s.Sections = append(s.Sections, file)
 		}
-		s.Title = "The runbook"
-		s.Sections = append(s.Sections, file)
 	}
+	s.Sections = append(s.Sections, library)
 	return s
 }
 

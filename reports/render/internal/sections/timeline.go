@@ -3,6 +3,7 @@ package sections
 import (
 	"fmt"
 	"html/template"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
@@ -18,13 +19,13 @@ func (c course) timeline(id string) Section {
 		return Picture{Caption: title, Text: text, SVG: template.HTML(c.chart(id, title, from, to).SVG()), Axis: "seconds " + c.clockName()}
 	}
 	whole := draw(id+"-whole", "The whole drill", "", 0, c.end)
-	events := c.events(false)
-	events.Class = "folded"
-	s := Section{Title: "Timeline", Legend: lists.Map(legendOf(whole.SVG), c.withApplications), Pictures: []Picture{whole}, Sections: []Section{events}}
+	s := Section{Title: "Timeline", Legend: lists.Map(legendOf(whole.SVG), c.withApplications), Pictures: []Picture{whole}}
 	if from, to, ok := c.closeUp(); ok {
 		text := fmt.Sprintf("Enlarged: %s to %s.", c.clock(from), c.clock(to))
-		s.Pictures = []Picture{draw(id+"-close", "From the fault to the recovery", text, from, to), whole}
+		s.Pictures = []Picture{draw(id+"-close", "From the fault to the recovery", text, from, to)}
+		s.Sections = []Section{{Title: whole.Caption, Class: "folded", Pictures: []Picture{whole}}}
 	}
+	s.Sections = append(s.Sections, c.events(false).folded())
 	if len(c.Tracks) == 0 { // written by an older version
 		s.Note = "This report does not record when hosts and etcd were running."
 	}
@@ -44,7 +45,8 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 		t.Bands = append(t.Bands, chart.Bar{From: g.From, To: g.To, Paint: chart.Gap})
 	}
 	addUnlessEmpty := func(lane chart.Lane) {
-		if len(lane.Bars)+len(lane.Points) > 0 {
+		isShown := func(b chart.Bar) bool { return b.From <= to && b.To >= from }
+		if len(lane.Points) > 0 || slices.ContainsFunc(lane.Bars, isShown) {
 			t.Lanes = append(t.Lanes, lane)
 		}
 	}
@@ -54,6 +56,7 @@ func (c course) chart(id, title string, from, to int64) chart.Timeline {
 	}
 	if c.GameDay == nil {
 		addUnlessEmpty(c.steps())
+		t.Lanes = append(t.Lanes, c.longestSteps()...)
 	} else {
 		t.Bands = append(t.Bands, c.pauses()...)
 		addUnlessEmpty(c.facilitator())
@@ -86,7 +89,7 @@ var legend = []LegendEntry{
 	{chart.AsMark, chart.Changed, "an application's check output changes"},
 	{chart.AsBar, chart.Working, "the procedure is running"},
 	{chart.AsBar, chart.Shell, "a shell is open"},
-	{chart.AsBar, chart.Step, "a numbered step or command"},
+	{chart.AsBar, chart.Step, "a step or command"},
 	{chart.AsBar, chart.Failed, "a failed or refused step or command"},
 	{chart.AsMark, chart.Wrong, "a wrong move"},
 	{chart.AsMark, chart.Advice, "a hint"},

@@ -1,12 +1,13 @@
 package sections
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/render/chart"
 )
 
@@ -36,25 +37,43 @@ func (c course) steps() chart.Lane {
 	if ok && done {
 		lane.Bars = append(lane.Bars, chart.Bar{From: began, To: ended, Paint: chart.Working, Title: "the procedure: " + human(ended-began)})
 	}
-	for i := 0; i < len(c.Steps); {
-		first := c.Steps[i]
-		bar := chart.Bar{From: first.At, Paint: chart.Step, Key: strconv.Itoa(first.Number)}
-		var hosts []string
-		for ; i < len(c.Steps) && c.Steps[i].Number == first.Number; i++ {
-			s := c.Steps[i]
-			bar.From = min(bar.From, s.At)
-			bar.To = max(bar.To, s.At+s.Took)
-			if s.Host != "" && !slices.Contains(hosts, s.Host) {
-				hosts = append(hosts, s.Host)
-			}
-			if s.ExitCode != 0 {
-				bar.Paint = chart.Failed
-			}
-		}
-		bar.Title = fmt.Sprintf("step %d, %s%s: %s", first.Number, first.Name, onHosts(hosts), human(bar.To-bar.From))
-		lane.Bars = append(lane.Bars, bar)
-	}
+	lane.Bars = append(lane.Bars, lists.Map(c.runsOfSteps(), barOfSteps)...)
 	return lane
+}
+
+// runsOfSteps returns each step's runs on all its hosts, in the order in which the steps began.
+func (c course) runsOfSteps() (steps [][]reports.Step) {
+	for i, s := range c.Steps {
+		if i == 0 || c.Steps[i-1].Number != s.Number {
+			steps = append(steps, nil)
+		}
+		steps[len(steps)-1] = append(steps[len(steps)-1], s)
+	}
+	slices.SortStableFunc(steps, func(a, b []reports.Step) int {
+		return cmp.Or(cmp.Compare(a[0].At, b[0].At), cmp.Compare(a[0].Number, b[0].Number))
+	})
+	return steps
+}
+
+func barOfStep(s reports.Step) chart.Bar { return barOfSteps([]reports.Step{s}) }
+
+// barOfSteps returns one bar for the runs of a step on several hosts.
+func barOfSteps(runs []reports.Step) chart.Bar {
+	first := runs[0]
+	bar := chart.Bar{From: first.At, Paint: chart.Step}
+	var hosts []string
+	for _, s := range runs {
+		bar.From = min(bar.From, s.At)
+		bar.To = max(bar.To, s.At+s.Took)
+		if s.Host != "" && !slices.Contains(hosts, s.Host) {
+			hosts = append(hosts, s.Host)
+		}
+		if s.ExitCode != 0 {
+			bar.Paint = chart.Failed
+		}
+	}
+	bar.Title = fmt.Sprintf("%s, %s%s: %s", where(first.Place, first.Number, ""), first.Name, onHosts(hosts), human(bar.To-bar.From))
+	return bar
 }
 
 func (c course) backups() chart.Lane {
