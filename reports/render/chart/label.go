@@ -11,8 +11,8 @@ const (
 	thinBarHeight  = 5
 )
 
-// leastWide is the width of a chart on the smallest screen that shows the wide layout.
-const leastWide = 470
+// minWideWidth is the width of a chart on the smallest screen that shows the wide layout.
+const minWideWidth = 470
 
 // labelledLane draws thin bars, and the lane's label above them.
 func (t Timeline) labelledLane(c *canvas, s Scale, lane Lane, y float64) {
@@ -31,7 +31,7 @@ func (t Timeline) labelledLane(c *canvas, s Scale, lane Lane, y float64) {
 		left = 0
 	}
 
-	c.label("wide-only", leastWide, left, right, baseline, lane.Label)
+	c.label("wide-only", minWideWidth, left, right, baseline, lane.Label)
 	c.label("narrow-only", narrow, left, right, baseline, lane.Label)
 }
 
