@@ -88,7 +88,7 @@ func mayConsume(c harness.StepCall) bool {
 // The options of programs that unpack or decrypt.
 var (
 	decodeOption  = lazyregexp.New(`^(-[a-z]*d[a-z]*|--decompress|--decrypt)$`)
-	extractOption = lazyregexp.New(`^(-[a-zA-Z]*x[a-zA-Z]*|[a-zA-Z]?x[a-zA-Z]?v?f|--extract)$`)
+	extractOption = lazyregexp.New(`^(-[a-zA-Z]*x[a-zA-Z]*|--extract)$`)
 	listOption    = lazyregexp.New(`^(-[a-z]*[lt][a-z]*|--list|--test)$`)
 )
 
@@ -109,7 +109,8 @@ func unpacks(c harness.StepCall) bool {
 func readUnpacker(c harness.StepCall) (isUnpacker, unpacks bool) {
 	switch c.Program {
 	case "tar":
-		return true, slices.ContainsFunc(c.Args, extractOption.MatchString)
+		hasOldStyle := len(c.Args) > 0 && extractOption.MatchString("-"+c.Args[0]) // as in tar xzf
+		return true, hasOldStyle || slices.ContainsFunc(c.Args, extractOption.MatchString)
 	case "unzip", "gunzip", "zcat", "bunzip2", "unxz", "unzstd":
 		return true, !slices.ContainsFunc(c.Args, listOption.MatchString)
 	case "gzip", "bzip2", "xz", "zstd", "lz4", "age", "gpg", "openssl":

@@ -20,7 +20,7 @@ func TestTheRestoredPackingIsThatOfTheUsedFile(t *testing.T) {
 		"scp m1:/srv/latest.db .; echo s3://b/latest.db.gz":      {""},
 		"aws s3 cp s3://b/latest.db.gz .; gunzip latest.db.gz":   {"gzip"},
 		"aws s3 cp s3://b/latest.db.gz .; tar -xzf latest.db.gz": {"gzip"},
-		"aws s3 cp s3://b/latest.db.gz .; tar zxvf latest.db.gz": {"gzip"},
+		"aws s3 cp s3://b/latest.db.gz .; tar xvzf latest.db.gz": {"gzip"},
 		"aws s3 cp s3://b/latest.db.gz .; cp /srv/latest.db .":   {"", "gzip"},
 		"etcdutl snapshot restore /tmp/latest.db":                {"", "gzip"},
 
