@@ -30,16 +30,17 @@ check_join() {
         problem "etcd cannot create its log: the user $user must be able to write to $parent"
 }
 
-# has_new_log_disk reports whether the log will be on a file system that has no files yet. Such a one belongs to root.
+# has_new_log_disk reports whether the log will be on a file system that has nothing but etcd's data. A new one belongs to root.
 has_new_log_disk() {
     local parent=${wal_dir%/*}
-    [[ $parent ]] && mountpoint -q "$parent" && [[ -z $(find "$parent/" -mindepth 1 -maxdepth 1 ! -name lost+found) ]]
+    [[ $parent ]] && mountpoint -q "$parent" &&
+        [[ -z $(find "$parent/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -path "$data_dir") ]]
 }
 
 # prepare_join INITIAL_CLUSTER
 prepare_join() {
     enter_phase clearing
-    if [[ $user ]] && has_new_log_disk; then chown "$user" "${wal_dir%/*}"; fi
+    if has_new_log_disk && ! etcd_may -w "${wal_dir%/*}/"; then chown "$user" "${wal_dir%/*}"; fi
     edit_settings "$state_file" "$state_edit"
     edit_settings "$members_file" "${members_edit//@MEMBERS@/$1}"
     discard_staged_files
