@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -181,11 +182,9 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 	if err != nil {
 		return err
 	}
-	retentionDrill := a.retentionDrill(c, plan)
+	a.assignRetention(c, plan, cmp.Or(o.run.drill.Out, defaultRunsDir), jobs)
 	for i, j := range jobs {
 		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
-		j.Options.Batch.RetentionDrill = retentionDrill
-		j.Options.Batch.OmitsRetention = retentionDrill != "" && j.Titles()[0] != retentionDrill
 		j.Options.Batch.RPO = rpoOf(plan).Milliseconds()
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}

@@ -7,10 +7,41 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/batch"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
+
+// assignRetention tells each job whether it tests the retention of the backup job. A drill that has failed with those tests keeps
+// them, because a pass without them would not show that the failure is fixed.
+func (a *app) assignRetention(test *cobra.Command, plan planfile.Plan, runsDir string, jobs []batch.Job) {
+	retentionDrill := a.retentionDrill(test, plan)
+	if retentionDrill == "" {
+		return
+	}
+	failed := a.failedWithRetention(test, runsDir)
+	for _, j := range jobs {
+		if titles := j.Titles(); len(except(titles, failed)) == len(titles) {
+			j.Options.Batch.RetentionDrill = retentionDrill
+			j.Options.Batch.OmitsRetention = titles[0] != retentionDrill
+		}
+	}
+}
+
+func (a *app) failedWithRetention(test *cobra.Command, runsDir string) []string {
+	if !exists(runsDir) {
+		return nil
+	}
+	stored := a.collection(test, []string{runsDir})
+	stored.MayBeEmpty = true
+	stored.Warn = func(string) {} // status reports results that cannot be read
+	defer stored.Close()
+	if stored.Open(test.Context()) != nil {
+		return nil
+	}
+	return status.FailedWithRetention(stored)
+}
 
 // retentionDrill returns the title of the one drill of a plan that runs the backup job among old backups, and while etcd is down.
 // It is the first drill that can, whichever drills the command selects, so that test and status agree. The result is "" if the

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -68,6 +69,21 @@ func TestStatusNeedsTheDrillThatTestsTheRetention(t *testing.T) {
 	s.call("status", exitInconclusive, "3 of 4", "data-lost: it now tests the backup job's retention")
 	s.same("the drill with the retention", s.drillsWithRetention("test --pending"), "[data-lost]")
 	s.call("status", exitInconclusive, "4 of 4")
+}
+
+func TestAPassWithoutTheRetentionDoesNotReplaceAFailureWithIt(t *testing.T) {
+	s := newAppWithJob(t)
+	s.call("test", exitHeld)
+	s.change = func(r *reports.Report) { r.Batch.OmitsRetention, r.Verdict = false, harness.Violated }
+	s.call("test quota-exceeded", exitViolated)
+
+	s.change = func(r *reports.Report) { r.Batch.OmitsRetention = true } // as in CI, which has no earlier results
+	s.call("test quota-exceeded", exitHeld)
+	s.call("status", exitViolated, "4 of 5")
+
+	s.same("the drills with the retention", len(s.drillsWithRetention("test quota-exceeded")), "1")
+	s.call("status", exitInconclusive, "5 of 5")
+	s.same("the drills with the retention after the pass", len(s.drillsWithRetention("test quota-exceeded")), "0")
 }
 
 func TestAReleasedPassHasTestedTheRetention(t *testing.T) {

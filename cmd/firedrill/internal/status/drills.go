@@ -53,8 +53,10 @@ func (s *Status) drillRequirements() (all []*requirement) {
 		runs[key] = append(runs[key], run)
 	}
 	for i, planned := range s.plan.Drills {
-		assess := func(run *results.Run) Row { return s.plan.assessDrill(planned, s.plan.Inputs[i], run) }
-		all = append(all, &requirement{runs: runs[keyOf(&planned)], assess: assess})
+		itsRuns := runs[keyOf(&planned)]
+		needsRetention := s.plan.requiresRetention(&planned) || hasFailedWithRetention(itsRuns)
+		assess := func(run *results.Run) Row { return s.plan.assessDrill(planned, s.plan.Inputs[i], run, needsRetention) }
+		all = append(all, &requirement{runs: itsRuns, assess: assess})
 	}
 	return all
 }
@@ -93,7 +95,7 @@ func (s *Status) hasPrivateRun() bool {
 	})
 }
 
-func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Run) Row {
+func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Run, needsRetention bool) Row {
 	row := rowOf("", run)
 	r := run.Drill
 	limits, _ := p.limitsOf(&planned)
@@ -121,7 +123,7 @@ func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Ru
 			row.Changes = append(row.Changes, "strict")
 		}
 	}
-	if row.State == Passed && r.Batch.OmitsRetention && p.requiresRetention(&planned) {
+	if row.State == Passed && r.Batch.OmitsRetention && needsRetention {
 		row.Changes = append(row.Changes, retentionChange)
 	}
 	row.applyChanges()
@@ -131,14 +133,6 @@ func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Ru
 		row.Detail += " (an older version recorded fewer inputs)"
 	}
 	return row
-}
-
-// retentionChange describes a pass that left the tests of the backup job to a drill that no longer has them.
-const retentionChange = "it now tests the backup job's retention"
-
-// requiresRetention reports whether a planned drill must run the backup job among old backups, and while etcd is down.
-func (p *Plan) requiresRetention(planned *reports.Report) bool {
-	return p.RetentionDrill == "" || p.RetentionDrill == titleOf(planned)
 }
 
 func inputsOf(b *harness.Batch) reports.PlanInputs {

@@ -29,6 +29,8 @@ type Job struct {
 
 	configured []harness.Host // the machines that have the drill's settings for the starter job
 
+	hasMoved bool // the recovery has installed the job on different hosts, perhaps with changes
+
 	// excluded are the hosts that had the schedule before the recovery, although cluster.yaml says that they do not run the job.
 	excluded []string
 }

@@ -46,6 +46,7 @@ func (j *Job) followMove(ctx context.Context) error {
 	moved := new(*j.cluster) // the rest of the drill shares the original
 	moved.Members = withJob(moved.Members)
 	moved.Others = withJob(moved.Others)
+	j.hasMoved = true
 	j.cluster = moved
 	j.catalog.cluster = moved
 	j.scheduler = schedulerOf(j.site, moved)

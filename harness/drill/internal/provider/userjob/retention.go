@@ -45,7 +45,7 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 	}
 
 	h := j.newHistory(a)
-	if b := j.site.Recorder.Evidence().Batch; b != nil && b.OmitsRetention {
+	if b := j.site.Recorder.Evidence().Batch; b != nil && b.OmitsRetention && !j.hasMoved {
 		return nil, j.omitRetention(ctx, h, b.RetentionDrill)
 	}
 
