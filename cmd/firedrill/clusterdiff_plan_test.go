@@ -30,7 +30,7 @@ WantedBy=multi-user.target
 	}
 }
 
-func TestAGeneratedPlanSurvivesTheReplacementOfAHost(t *testing.T) {
+func TestAnUpdateRenamesTheReplacedVictimOfAGeneratedPlan(t *testing.T) {
 	const file = "plan/firedrill.yaml"
 	g := gomega.NewWithT(t)
 	p := newPlanApp(t)

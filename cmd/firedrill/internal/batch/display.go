@@ -123,10 +123,10 @@ func (d *display) result(report reports.Report) {
 	}
 }
 
-// shortResult returns the result of a passed drill in a batch. That of a safe stop has neither a sentence nor the evidence,
-// because the summary of the batch says why it stopped.
+// shortResult returns the result of a passed drill in a batch. In a plan, that of a safe stop has neither a sentence nor the
+// evidence, because the plan's summary says why it stopped.
 func (d *display) shortResult(report reports.Report) string {
-	if !stoppedSafely(report) {
+	if d.assumptions == nil || !stoppedSafely(report) {
 		return d.console.Style.Short(report)
 	}
 	report.Directory = ""

@@ -84,7 +84,7 @@ const maxStopLetters = 50
 func describeStop(r reports.Report) string {
 	why := r.Procedure.Detail
 	if r.StoppedAt != nil && r.StoppedAt.Output != "" {
-		why = r.StoppedAt.Output
+		why = words.ErrorIn(r.StoppedAt.Output)
 	}
 	return words.Clip(words.FirstLine(why), maxStopLetters)
 }
