@@ -58,13 +58,18 @@ type Query struct {
 	Unpacking Unpacking
 }
 
+// FromReader returns a source that can be fetched once. Closing it does not close r.
+func FromReader(r io.Reader) *Source {
+	return &Source{Bytes: -1, close: func() error { return nil }, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
+		return time.Time{}, copyAll(ctx, w, r)
+	}}
+}
+
 // Locate finds a snapshot. The location is a file, standard input, a folder, a bucket, or a prefix that ends in a star. The
 // error is a None if there is no snapshot.
 func Locate(ctx context.Context, location string, q Query) (*Source, error) {
 	if location == StandardInput {
-		return &Source{Bytes: -1, close: func() error { return nil }, send: func(ctx context.Context, w io.Writer) (time.Time, error) {
-			return time.Time{}, copyAll(ctx, w, os.Stdin)
-		}}, nil
+		return FromReader(os.Stdin), nil
 	}
 	if harness.InS3(location) {
 		return locateObject(ctx, location, q)

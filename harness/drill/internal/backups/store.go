@@ -2,6 +2,8 @@ package backups
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +16,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -118,6 +122,22 @@ func (s *Store) moveOrPut(ctx context.Context, one harness.Backup, path, sum str
 	}
 	moved, err := dir.Move(ctx, one.Name, one.Bytes, path, sum)
 	return moved.SHA256, err
+}
+
+// linkOrPut is moveOrPut for a temporary file without a name, which nobody changes any more.
+func (s *Store) linkOrPut(ctx context.Context, one harness.Backup, f *os.File) (string, error) {
+	path := filepath.Join(s.scratch, one.Name)
+	// The link fails on another file system, and on a system without /proc.
+	if !dbsize.IsLarge(one.Bytes) || unix.Linkat(unix.AT_FDCWD, fmt.Sprint("/proc/self/fd/", f.Fd()), unix.AT_FDCWD, path, unix.AT_SYMLINK_FOLLOW) != nil {
+		return s.putFrom(ctx, one.Name, one.Bytes, f)
+	}
+	defer os.Remove(path)
+
+	sum := sha256.New()
+	if _, err := io.Copy(sum, io.NewSectionReader(f, 0, one.Bytes)); err != nil {
+		return "", fmt.Errorf("store %s: %w", one.Name, err)
+	}
+	return s.moveOrPut(ctx, one, path, hex.EncodeToString(sum.Sum(nil)))
 }
 
 // put uploads a local file and returns its SHA-256.

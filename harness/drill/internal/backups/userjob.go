@@ -3,7 +3,7 @@ package backups
 import (
 	"context"
 	"errors"
-	"io"
+	"os"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -24,8 +24,8 @@ func (b *Backups) UseJob(run Run, limit time.Duration) {
 func (b *Backups) ByUser() bool { return b.userLimit > 0 }
 
 // Keep puts the verified snapshot of a backup into the store.
-func (b *Backups) Keep(ctx context.Context, one *harness.Backup, content io.ReaderAt) (err error) {
-	if one.SHA256, err = b.Store.putFrom(ctx, one.Name, one.Bytes, content); err == nil {
+func (b *Backups) Keep(ctx context.Context, one *harness.Backup, content *os.File) (err error) {
+	if one.SHA256, err = b.Store.linkOrPut(ctx, *one, content); err == nil {
 		one.Verified = true
 		b.noteModTime(ctx, one.Name)
 	}

@@ -13,12 +13,17 @@ import (
 )
 
 // sharePrelude enters a shared directory. The file $last lists its files after the last Share.
-const sharePrelude = `export LC_ALL=C; last=/var/cache/firedrill/shared$1/.last
+const sharePrelude = `cached_sums=$(cat <<'END'
+` + cachedSums + `
+END
+)
+export LC_ALL=C; last=/var/cache/firedrill/shared$1/.last
 mkdir -p "$1" "${last%/*}"
 cd "$1"
 list() {
 	{
-		find . -type f -exec sha256sum --zero {} + | tr '\0' '\n' | sed 's/  / /' || true # a job may remove a file meanwhile
+		find . -type f \( -size +16M ! -path '*[[:cntrl:]]*' -exec sh -c "$cached_sums" sh {} + -o -exec sha256sum --zero {} + \) |
+			tr '\0' '\n' | sed 's/  / /' || true # a job may remove a file meanwhile
 		find . -type l | while IFS= read -r name; do
 			printf '%.64s %s\n' "$(readlink "$name" | sha256sum)" "$name"
 		done

@@ -22,7 +22,8 @@ type directoryHost struct {
 func (h directoryHost) Name() string { return h.root }
 
 func (h directoryHost) Exec(ctx context.Context, argv []string, s harness.Streams) (int, error) {
-	cmd := exec.CommandContext(ctx, argv[0], argv[1], strings.ReplaceAll(argv[2], "/var/cache", h.root), argv[3], h.root+argv[4])
+	inRoot := strings.NewReplacer("/var/cache", h.root, "/dev/shm", h.root)
+	cmd := exec.CommandContext(ctx, argv[0], argv[1], inRoot.Replace(argv[2]), argv[3], h.root+argv[4])
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = s.In, s.Out, s.Err
 	return 0, cmd.Run()
 }
@@ -52,4 +53,16 @@ func TestShareMergesTheChangesOfAllMachines(t *testing.T) {
 	used := newHost()
 	on(used, "touch other")
 	g.Expect(share(used)).To(MatchError(ContainSubstring("it contains other files")))
+}
+
+func TestShareReadsALargeFileAgainOnlyAfterAChange(t *testing.T) {
+	g := NewWithT(t)
+	h := directoryHost{root: t.TempDir()}
+	const (
+		large    = `truncate -s 17M 'a backup'; list; `
+		remember = `for sum in ../firedrill-sum-*; do echo remembered >"$sum"; done; list; `
+		change   = `echo more >>'a backup'; list`
+	)
+	g.Expect(inShared(t.Context(), h, "/shelf", "", large+remember+change)).To(
+		MatchRegexp(`^\w{64} ./a backup\nremembered ./a backup\n\w{64} ./a backup\n$`))
 }

@@ -11,11 +11,13 @@ import (
 const sumOf = `sum_of() { stat -c '/dev/shm/firedrill-sum-%d-%i-%s-%.9Z' "$1"; }
 `
 
-// cachedSums is sha256sum for large files. It reads a file only if that has changed.
-const cachedSums = sumOf + `for file; do
+// cachedSums is sha256sum for large files. It reads a file only if that has changed. Unlike Debian's sha256sum, openssl uses
+// the processor's instructions for SHA-256.
+const cachedSums = sumOf + `sha256() { if [ -x /usr/bin/openssl ]; then /usr/bin/openssl dgst -sha256 -r; else sha256sum; fi; }
+for file; do
 	cache=$(sum_of "$file") || continue
 	if ! read -r sum <"$cache"; then
-		sum=$(sha256sum <"$file") || continue
+		sum=$(sha256 <"$file") || continue
 		echo "$sum" >"$cache"
 	fi
 	printf '%.64s  %s\n' "$sum" "$file"

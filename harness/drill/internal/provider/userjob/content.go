@@ -8,10 +8,10 @@ import (
 	"io"
 	"os"
 	"strings"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -21,25 +21,47 @@ import (
 // minSnapshot is less than a drill's smallest snapshot has, however well it is compressed.
 const minSnapshot = 1 << 10
 
-// read fetches a file, and verifies a copy of it.
+// read verifies a file while it arrives. A backup can have gigabytes, so only its snapshot is written to this machine's disk.
 func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*content, error) {
+	examine := c.examine
+	if c.key != nil {
+		examine = c.examineWithKey
+	} else if c.cluster.Job.Decrypt != "" {
+		examine = c.examineWithCommand
+	}
+
+	arriving, w := io.Pipe()
+	var readErr error
+	var reading crew.Crew
+	reading.Go(func() {
+		defer func() { w.CloseWithError(readErr) }()
+		readErr = backupfiles.Read(ctx, h, name, w)
+	})
+	found, err := examine(ctx, arriving)
+	_, _ = io.Copy(io.Discard, arriving) // its only error is readErr
+	reading.Wait()
+	if readErr != nil {
+		return nil, readErr
+	}
+	return found, err
+}
+
+// examineWithCommand is examine for a job whose files may need the user's command to decrypt them.
+func (c *catalog) examineWithCommand(ctx context.Context, r io.Reader) (*content, error) {
 	local, err := os.CreateTemp(c.site.Backups.Scratch(), "file")
 	if err != nil {
 		return nil, err
 	}
 	defer discard(local)
-	if err := backupfiles.Read(ctx, h, name, local); err != nil {
+	size, err := io.Copy(local, r)
+	if err != nil {
 		return nil, err
 	}
-	found, err := c.examine(ctx, local)
-	switch {
-	case err != nil || found.doubt == "":
-	case c.key != nil:
-		return c.decryptWithKey(ctx, local, found)
-	case c.cluster.Job.Decrypt != "":
-		return c.decrypt(ctx, local, found)
+	found, err := c.examine(ctx, io.NewSectionReader(local, 0, size))
+	if err != nil || found.doubt == "" {
+		return found, err
 	}
-	return found, err
+	return c.decrypt(ctx, local, found)
 }
 
 func discard(f *os.File) {
@@ -47,20 +69,42 @@ func discard(f *os.File) {
 	_ = os.Remove(f.Name()) // the store's Close removes the whole directory
 }
 
-// examine describes a finished copy of a file. A copy of a member's database counts, because etcdutl restores it with
+// meter counts the bytes of a reader, and keeps its error.
+type meter struct {
+	r     io.Reader
+	bytes int64
+	err   error // never io.EOF
+}
+
+func (m *meter) Read(p []byte) (int, error) {
+	n, err := m.r.Read(p)
+	m.bytes += int64(n)
+	if err != nil && err != io.EOF { // an error that wraps io.EOF is not the end
+		m.err = err
+	}
+	return n, err
+}
+
+// size reads the rest, and returns the number of all bytes.
+func (m *meter) size() (int64, error) {
+	_, _ = io.Copy(io.Discard, m) // m keeps the error
+	return m.bytes, m.err
+}
+
+// examine reads a file to its end, and describes it. A copy of a member's database counts, because etcdutl restores it with
 // --skip-hash-check.
-func (c *catalog) examine(ctx context.Context, local *os.File) (*content, error) {
-	// Fetch waits to see whether a recently modified file still grows. Nothing writes to this one.
-	if err := os.Chtimes(local.Name(), time.Time{}, time.Unix(0, 0)); err != nil {
-		return nil, err
+func (c *catalog) examine(ctx context.Context, r io.Reader) (*content, error) {
+	metered := &meter{r: r}
+	copied, err := snapshot.FromReader(metered).Fetch(ctx, snapshot.Options{SkipHashCheck: true})
+	size, readErr := metered.size()
+	if readErr != nil {
+		if err == nil {
+			readErr = errors.Join(readErr, copied.File.Close())
+		}
+		return nil, readErr
 	}
-	source, err := snapshot.Locate(ctx, local.Name(), snapshot.Query{})
-	if err != nil {
-		return nil, err
-	}
-	defer source.Close()
-	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: true})
-	found := &content{size: source.Bytes, packed: copied.Packed}
+
+	found := &content{size: size, packed: copied.Packed}
 	if err == nil {
 		found.revision, err = c.adopt(ctx, copied)
 	}
@@ -114,11 +158,14 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, outer *conten
 	if code != 0 {
 		return &content{size: outer.size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
 	}
+	if _, err := plain.Seek(0, io.SeekStart); err != nil {
+		return nil, err
+	}
 	return c.examineDecrypted(ctx, plain, outer)
 }
 
 // examineDecrypted describes an encrypted file by its decrypted copy, and by what was seen without the key.
-func (c *catalog) examineDecrypted(ctx context.Context, plain *os.File, outer *content) (*content, error) {
+func (c *catalog) examineDecrypted(ctx context.Context, plain io.Reader, outer *content) (*content, error) {
 	found, err := c.examine(ctx, plain)
 	if err != nil {
 		return nil, err

@@ -11,22 +11,15 @@ import (
 	"testing/fstest"
 	"testing/synctest"
 	"time"
+
+	"filippo.io/age"
 )
 
 // The starter job writes several files that are no plain snapshots, and a drill runs it several times.
-func TestAFinishedCopyIsExaminedWithoutAWait(t *testing.T) {
-	local, err := os.CreateTemp(t.TempDir(), "file")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer local.Close()
-	if _, err := local.WriteString("the backup has ended\n"); err != nil {
-		t.Fatal(err)
-	}
-
+func TestAFileIsExaminedWithoutAWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now()
-		found, err := new(catalog).examine(t.Context(), local)
+		found, err := new(catalog).examine(t.Context(), strings.NewReader("the backup has ended\n"))
 		if err != nil || found.problem == "" {
 			t.Errorf("got %+v and the error %v, want a file that is no snapshot", found, err)
 		}
@@ -34,6 +27,44 @@ func TestAFinishedCopyIsExaminedWithoutAWait(t *testing.T) {
 			t.Errorf("got a wait of %s, want none", waited)
 		}
 	})
+}
+
+func TestAFileOfTheStarterJobIsDecryptedWhileItIsRead(t *testing.T) {
+	key, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var encrypted bytes.Buffer
+	w, err := age.Encrypt(&encrypted, key.Recipient())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = w.Write(bytes.Repeat([]byte("no snapshot\n"), 20_000))
+	if err := errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	whole := encrypted.String()
+	for name, c := range map[string]struct {
+		file, packed string
+		isDamaged    bool
+	}{
+		"whole":                 {file: whole, packed: "age"},
+		"without its last byte": {file: whole[:len(whole)-1], isDamaged: true},
+		"a part of its header":  {file: whole[:40], isDamaged: true},
+		"with further bytes":    {file: whole + "more", isDamaged: true},
+		"not encrypted":         {file: "a history\n"},
+		"empty":                 {},
+	} {
+		found, err := (&catalog{key: key}).examineWithKey(t.Context(), strings.NewReader(c.file))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		isDamaged := strings.HasPrefix(found.problem, "it cannot be decrypted")
+		if found.problem == "" || isDamaged != c.isDamaged || found.packed != c.packed || found.size != int64(len(c.file)) {
+			t.Errorf("%s: got %+v, want no snapshot, %d bytes, the packing %q and damage: %t", name, found, len(c.file), c.packed, c.isDamaged)
+		}
+	}
 }
 
 func TestThePackingNamesTheCipher(t *testing.T) {

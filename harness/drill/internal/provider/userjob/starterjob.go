@@ -1,12 +1,11 @@
 package userjob
 
 import (
+	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -82,23 +81,36 @@ func runWithInput(ctx context.Context, h harness.Host, input, script string, arg
 	return err
 }
 
-// decryptWithKey describes a backup of the starter job. The key stays in memory, so it cannot reach the run directory.
-func (c *catalog) decryptWithKey(ctx context.Context, encrypted *os.File, outer *content) (*content, error) {
-	plain, err := os.CreateTemp(c.site.Backups.Scratch(), "plain")
-	if err != nil {
-		return nil, err
-	}
-	defer discard(plain)
+// ageHeader begins each file that age has encrypted.
+const ageHeader = "age-encryption.org/"
 
-	decrypted, err := age.Decrypt(io.NewSectionReader(encrypted, 0, outer.size), c.key)
-	if err == nil {
-		_, err = io.Copy(plain, decrypted)
+// examineWithKey is examine for the starter job. The key stays in memory, so it cannot reach the run directory.
+func (c *catalog) examineWithKey(ctx context.Context, r io.Reader) (*content, error) {
+	metered := &meter{r: r}
+	file := bufio.NewReader(metered)
+	if head, _ := file.Peek(len(ageHeader)); string(head) != ageHeader { // a reader returns its error again
+		found, err := c.examine(ctx, file)
+		if err == nil {
+			found.doubt = "" // no other key or command could make it a backup of this job
+		}
+		return found, err
 	}
-	if errors.As(err, new(*os.PathError)) { // this machine's disk has failed
-		return nil, err
+
+	var found *content
+	decrypted, damage := age.Decrypt(file, c.key)
+	if damage == nil {
+		plain := &meter{r: decrypted}
+		var err error
+		if found, err = c.examineDecrypted(ctx, plain, &content{cipher: "age"}); err != nil && plain.err == nil {
+			return nil, err
+		}
+		damage = plain.err
 	}
-	if err != nil {
-		return &content{size: outer.size, problem: "it cannot be decrypted: " + words.FirstLine(err.Error())}, nil
+	if damage != nil {
+		found = &content{problem: "it cannot be decrypted: " + words.FirstLine(damage.Error())}
 	}
-	return c.examineDecrypted(ctx, plain, outer)
+
+	var err error
+	found.size, err = metered.size()
+	return found, err
 }
