@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
@@ -91,4 +92,11 @@ func TestAReleasedPassHasTestedTheRetention(t *testing.T) {
 	s.change = func(r *reports.Report) { r.Batch.RetentionDrill, r.Batch.OmitsRetention = "", false }
 	s.call("test", exitHeld)
 	s.call("status", exitInconclusive, "5 of 5")
+}
+
+func TestTheDryRunAllowsForTheBackupJob(t *testing.T) {
+	s := newAppWithJob(t)
+	s.call("test quota-exceeded --dry-run", exitHeld, "about 60 s")
+	s.must(os.Remove("cluster/cluster.yaml"))
+	s.call("test quota-exceeded --dry-run", exitHeld, "about 40 s")
 }

@@ -72,8 +72,9 @@ func numbered(jobs []Job, repeat int, shard Shard) []Job {
 // How long a drill takes on two cores, without a large database, and with its images built.
 const (
 	aboutDrill            = 30 * time.Second
-	aboutDrillOnRealHosts = time.Minute
+	aboutDrillOnRealHosts = 40 * time.Second
 	aboutDrillOnNodes     = 5 * time.Minute
+	aboutBackupJob        = 20 * time.Second // in addition, for the runs of the cluster's own job
 )
 
 // Forecast describes the jobs for a dry run.
@@ -84,6 +85,9 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		each = aboutDrillOnNodes
 	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Cluster != "" }):
 		each = aboutDrillOnRealHosts
+		if cluster, err := drill.ReadCluster(jobs[0].Options); err == nil && cluster.Job != "" { // the dry run reports the error
+			each += aboutBackupJob
+		}
 	}
 	var plan render.DrillsPlan
 	for _, j := range withVictims(jobs) {
