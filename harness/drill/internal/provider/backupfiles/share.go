@@ -1,6 +1,7 @@
 package backupfiles
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 )
 
 // sharePrelude enters a shared directory. The file $last lists its files after the last Share.
@@ -34,35 +36,48 @@ list() {
 // Share gives a directory the same files on all machines, as network storage would. The server gets each client's changes since
 // the last call, and then each client gets the server's files.
 func Share(ctx context.Context, dir string, server harness.Host, clients []harness.Host) error {
-	lists := make([]string, len(clients))
-	for i, h := range clients {
-		both, err := inShared(ctx, h, dir, "", `list; [ ! -e "$last" ] || { printf '\f'; cat "$last"; }`)
-		if err != nil {
+	all := parallel.Map(clients, func(h harness.Host) client { return listClient(ctx, h, dir) })
+	for _, c := range all {
+		if c.err != nil {
+			return c.err
+		}
+		if err := sendChanges(ctx, dir, c.host, server, c.last, c.now); err != nil {
 			return err
 		}
-		now, last, isKnown := strings.Cut(both, "\f")
-		if !isKnown && now != "" {
-			return hint.Add(fmt.Errorf("%s cannot be used for a volume, because it contains other files on %s", dir, h.Name()),
-				"name an empty directory in backup-job.volumes")
-		}
-		if err := sendChanges(ctx, dir, h, server, last, now); err != nil {
-			return err
-		}
-		lists[i] = now
 	}
 	merged, err := inShared(ctx, server, dir, "", "chmod a+rwx .; list")
 	if err != nil {
 		return err
 	}
-	for i, h := range clients {
-		if err := sendChanges(ctx, dir, server, h, lists[i], merged); err != nil {
+	return cmp.Or(parallel.Map(all, func(c client) error {
+		if c.isKnown && c.last == merged && c.now == merged {
+			return nil
+		}
+		if err := sendChanges(ctx, dir, server, c.host, c.now, merged); err != nil {
 			return err
 		}
-		if _, err := inShared(ctx, h, dir, merged, `chmod a+rwx .; cat >"$last"`); err != nil {
-			return err
-		}
+		_, err := inShared(ctx, c.host, dir, merged, `chmod a+rwx .; cat >"$last"`)
+		return err
+	})...)
+}
+
+// client is a machine's copy of a shared directory.
+type client struct {
+	host      harness.Host
+	now, last string // its files now, and after the last Share
+	isKnown   bool   // it has taken part in a Share
+	err       error  // why it cannot take part in this one
+}
+
+func listClient(ctx context.Context, h harness.Host, dir string) client {
+	both, err := inShared(ctx, h, dir, "", `list; [ ! -e "$last" ] || { chmod a+rwx .; printf '\f'; cat "$last"; }`)
+	c := client{host: h, err: err}
+	c.now, c.last, c.isKnown = strings.Cut(both, "\f")
+	if err == nil && !c.isKnown && c.now != "" {
+		c.err = hint.Add(fmt.Errorf("%s cannot be used for a volume, because it contains other files on %s", dir, h.Name()),
+			"name an empty directory in backup-job.volumes")
 	}
-	return nil
+	return c
 }
 
 func inShared(ctx context.Context, h harness.Host, dir, input, script string) (string, error) {

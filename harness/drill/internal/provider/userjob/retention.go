@@ -75,10 +75,10 @@ func (j *Job) tryRetention(ctx context.Context, a attempt) (f *harness.JobFailur
 // omitRetention takes the place of tryRetention if a different drill of the plan has those runs.
 func (j *Job) omitRetention(ctx context.Context, h *history, testedBy string) error {
 	j.site.Recorder.AddAssumption("the backup job keeps its newest backup when it prunes, and while etcd is down (only the drill %q tests that)", testedBy)
-	if len(h.datedBackups()) == 0 {
+	if j.site.Recorder.Evidence().Occurrence != harness.FirstTime || len(h.datedBackups()) == 0 {
 		return nil
 	}
-	return h.arrange(ctx, scene{age: 1}) // a second disaster finds the same files as after those runs
+	return h.arrange(ctx, scene{age: 1}) // the second disaster finds the same files as after those runs
 }
 
 // tryAmongOldBackups runs the job on a full history. It returns the ages that the surviving backups have at the next run.
