@@ -167,7 +167,7 @@ at "$all" 'iptables -F INPUT
     systemctl kill -s KILL etcd; systemctl stop etcd
     [ -d /root/original ] || { mkdir /root/original; cp -a /etc/default/etcd /etc/etcd/pki /root/original/; }
     ! mountpoint -q /var/lib/etcd || umount /var/lib/etcd
-    rm -rf /var/lib/etcd/{member,proxy,before-*,.[a-z]*} /wal/etcd /srv/* /etc/etcd/pki /etc/systemd/system/etcd.service.d
+    rm -rf /var/lib/etcd/{member,proxy,before-*,.[a-z]*} /wal/etcd /srv/{*,.etcd-*} /etc/etcd/pki /etc/systemd/system/etcd.service.d
     cp -a /root/original/etcd /etc/default/
     cp -a /root/original/pki /etc/etcd/
     chown etcd /wal
