@@ -19,7 +19,11 @@ func (c course) page(result Result) Result {
 	remarks := []Section{scheduleOf(r), notesOf(r.Runbook), foreignKeysOf(r), failedChangesOf(r, HTML)}
 	timeline := c.timeline(result.ID)
 	timeline.Class = "timeline"
-	overview := []Section{{Figures: mainFigures(r), Warnings: unfitOf(r)}, timeline}
+	warnings := unfitOf(r)
+	if result.OtherEtcd == "" { // a pass has it among its assumptions, which are folded
+		warnings = append(warnings, otherEtcdOfAll([]Outcome{{Report: r}})...)
+	}
+	overview := []Section{{Figures: mainFigures(r), Warnings: warnings}, timeline}
 	if r.Verdict == harness.Held {
 		add(slices.Concat(overview, remarks)...)
 	} else { // the remarks often explain the verdict
@@ -67,6 +71,9 @@ func mainFigures(r reports.Report) []Figure {
 	case Outcome{Report: r}.stoppedSafely():
 		recovery.Value = "stopped safely"
 		recovery.Notes = []string{"the recovery did not finish"}
+		if r.OutageOpen {
+			recovery.Notes = append(recovery.Notes, "service did not recover")
+		}
 	case r.OutageUnmeasured != "":
 		recovery.Notes = []string{"because " + r.OutageUnmeasured}
 	case r.Verdict == harness.Violated:

@@ -122,7 +122,12 @@ func redundancyOf(r reports.Report) Figure {
 		return Figure{Name: "Redundancy", Value: "not confirmed", Class: "none", Notes: []string{"(requires all members to be healthy and in sync)"}}
 	}
 	ms, zero := sinceStrike(r, r.Phases.Redundancy)
-	return Figure{Name: "Redundancy", Value: human(ms), Notes: []string{"after " + zero + ": all members healthy and in sync"}}
+	notes := []string{"after " + zero + ": all members healthy and in sync"}
+	untilBegun := r.Moments[string(harness.ProcedureBegan)] - r.Moments[string(harness.Struck)]
+	if overhead := untilBegun + r.Phases.Redundancy - ms; zero == "the fault" && overhead >= time.Second.Milliseconds() {
+		notes = append(notes, "without "+human(overhead)+" of harness overhead")
+	}
+	return Figure{Name: "Redundancy", Value: human(ms), Notes: notes}
 }
 
 // sinceStrike converts a time measured from the start of the procedure to one measured from the fault, without the harness

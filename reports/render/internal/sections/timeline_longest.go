@@ -37,8 +37,8 @@ func (c course) longestSteps() (lanes []chart.Lane) {
 	}
 
 	for _, s := range steps {
-		for i := range s.bars {
-			s.bars[i].Title = s.label + ": " + human(s.took.Milliseconds())
+		for i, bar := range s.bars {
+			s.bars[i].Title = s.label + ": " + human(bar.To-bar.From)
 		}
 		lanes = append(lanes, chart.Lane{Name: words.Seconds(s.took), Label: s.label, Bars: s.bars})
 	}
@@ -57,6 +57,9 @@ func (c course) timedLines() (lines []timedStep) {
 			line.bars = lists.Map(c.Runbook.Periods[i], func(p harness.Period) chart.Bar {
 				return chart.Bar{From: p.From.Milliseconds(), To: p.To.Milliseconds(), Paint: chart.Step}
 			})
+			if len(line.bars) > 0 && c.StoppedAt != nil && harness.ParsePlace(c.StoppedAt.Place).IsWithin(l.Place) {
+				line.bars[len(line.bars)-1].Paint = chart.Failed
+			}
 		} else { // an older report says only when the line's commands ran on the hosts
 			ran := lists.Filter(c.Steps, func(s reports.Step) bool { return harness.ParsePlace(s.Place).IsWithin(l.Place) })
 			line.bars = lists.Map(ran, barOfStep)
