@@ -126,9 +126,12 @@ func (s *Store) moveOrPut(ctx context.Context, one harness.Backup, path, sum str
 
 // linkOrPut is moveOrPut for a temporary file without a name, which nobody changes any more.
 func (s *Store) linkOrPut(ctx context.Context, one harness.Backup, f *os.File) (string, error) {
+	if s.Dir == "" || !dbsize.IsLarge(one.Bytes) {
+		return s.putFrom(ctx, one.Name, one.Bytes, f)
+	}
 	path := filepath.Join(s.scratch, one.Name)
 	// The link fails on another file system, and on a system without /proc.
-	if !dbsize.IsLarge(one.Bytes) || unix.Linkat(unix.AT_FDCWD, fmt.Sprint("/proc/self/fd/", f.Fd()), unix.AT_FDCWD, path, unix.AT_SYMLINK_FOLLOW) != nil {
+	if unix.Linkat(unix.AT_FDCWD, fmt.Sprint("/proc/self/fd/", f.Fd()), unix.AT_FDCWD, path, unix.AT_SYMLINK_FOLLOW) != nil {
 		return s.putFrom(ctx, one.Name, one.Bytes, f)
 	}
 	defer os.Remove(path)

@@ -31,6 +31,7 @@ func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*conte
 	}
 
 	arriving, w := io.Pipe()
+	defer arriving.Close() // ends the reader after a panic
 	var readErr error
 	var reading crew.Crew
 	reading.Go(func() {
