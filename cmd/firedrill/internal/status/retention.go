@@ -20,26 +20,27 @@ func (p *Plan) requiresRetention(planned *reports.Report) bool {
 // them too can replace it.
 func hasFailedWithRetention(newestFirst []*results.Run) bool {
 	for _, run := range newestFirst {
-		b := run.Drill.Batch
-		if b != nil && !b.OmitsRetention && run.Verdict() != harness.Inconclusive {
+		if !run.Drill.Batch.OmitsRetention && run.Verdict() != harness.Inconclusive {
 			return run.Verdict() == harness.Violated
 		}
 	}
 	return false
 }
 
-// FailedWithRetention returns the titles of the stored drills that must be repeated with the tests of the backup job.
+// FailedWithRetention returns the titles of the stored drills that must be repeated with the tests of the backup job. Only a pass
+// on the same cluster ends that, so the titles include all those for which the status of any plan requires the tests.
 func FailedWithRetention(stored *results.Collection) (titles []string) {
-	runs := map[string][]*results.Run{}
+	type key struct{ title, cluster string }
+	runs := map[key][]*results.Run{}
 	for _, run := range slices.Backward(stored.Runs) {
-		if run.Drill != nil {
-			title := titleOf(run.Drill)
-			runs[title] = append(runs[title], run)
+		if r := run.Drill; r != nil && r.Batch != nil && r.Batch.Plan != "" && run.Absence != results.Unfinished {
+			drill := key{title: titleOf(r), cluster: r.Batch.Cluster}
+			runs[drill] = append(runs[drill], run)
 		}
 	}
-	for title, newestFirst := range runs {
+	for drill, newestFirst := range runs {
 		if hasFailedWithRetention(newestFirst) {
-			titles = append(titles, title)
+			titles = append(titles, drill.title)
 		}
 	}
 	return titles
