@@ -23,8 +23,8 @@ func scripted() reports.Report {
 		{Name: "lib/host/data.bash", Text: "mv new data\n"},
 	}
 
-	add := func(place, command string, fromMS, toMS time.Duration) {
-		period := harness.Period{From: fromMS * time.Millisecond, To: toMS * time.Millisecond}
+	add := func(place, command string, fromMS, toMS int64) {
+		period := harness.Period{From: time.Duration(fromMS) * time.Millisecond, To: time.Duration(toMS) * time.Millisecond}
 		r.Runbook.Times = append(r.Runbook.Times, harness.LineTime{Place: place, Command: command, Took: period.To - period.From})
 		r.Runbook.Periods = append(r.Runbook.Periods, []harness.Period{period})
 	}
