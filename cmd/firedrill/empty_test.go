@@ -14,12 +14,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
 // TestOnlyHarmlessFlagsMayBeEmpty gives every flag of every command an empty value, in each way that can set it. A flag
 // may join this list only if a command that passes without it has proved no less.
 func TestOnlyHarmlessFlagsMayBeEmpty(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	want := strings.Fields(`accept-hazard after age-identity arg base-image by context crictl-mirror csv decrypt-command etcd-arg etcd-mirror expect-setting from html
 		image-pull-policy image-pull-secret input interval junit keep-backups kube-controller-manager-arg kubeconfig kubernetes-bin
 		kubernetes-mirror kubernetes-version

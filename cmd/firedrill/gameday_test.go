@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -29,6 +30,7 @@ import (
 
 // The seed chooses the surprise, among all that people can recover.
 func TestSurprise(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	a := &app{scenarios: scenarios.All, validate: drill.Validate}
 	seen := map[string]bool{}
 	for seed := int64(1); seed <= 300; seed++ {

@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // ignoreInGit makes the working directory a repository that ignores a pattern.
@@ -51,6 +53,7 @@ func TestGitKeepsTheLibraryOfAnUpdatedPlan(t *testing.T) {
 }
 
 func TestCommandsNameTheFilesThatGitIgnores(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newPlanApp(t)
 	p.ignoreInGit("default/\n*.sh\n*.json\n.DS_Store")
 	p.call("cluster new ours/nodes", exitHeld, "Git ignores", "ours/nodes/m1/etc/default/etcd")

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
@@ -36,6 +37,7 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 }
 
 func TestOnlyAPlanWithTheStarterJobDrillsAnEmptyReplacement(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for cluster, want := range map[string]string{"./nodes": "[booted new empty] [yes yes]", "systemd": "[booted new] [yes]"} {
 		t.Run(cluster, func(t *testing.T) {
 			p := newPlanApp(t)
@@ -53,6 +55,7 @@ func TestOnlyAPlanWithTheStarterJobDrillsAnEmptyReplacement(t *testing.T) {
 }
 
 func TestInitSaysThatTheKeysOfOtherHostsAreNotSaved(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const manifest = "/etc/kubernetes/manifests/kube-apiserver.yaml"
 	for host, want := range map[string]string{
 		"cp1": "does not save the keys of the API servers on cp1",
@@ -80,6 +83,7 @@ func TestInitSaysThatTheKeysOfOtherHostsAreNotSaved(t *testing.T) {
 }
 
 func TestAnOldEtcdGetsTheBackupJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for version, scripts := range map[string]string{
 		"3.4.23": "free-quota.sh install-backup.sh replace-member.sh",
 		"3.5.1":  "install-backup.sh replace-member.sh",

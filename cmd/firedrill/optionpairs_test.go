@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -99,6 +100,7 @@ const pairTableHeading = `# Written by: go test ./cmd/firedrill -run TestEveryPa
 `
 
 func TestEveryPairOfOptions(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	dir, err := filepath.Abs("testdata/options")
 	if err != nil {
 		t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
 )
@@ -70,6 +71,7 @@ func newReleasedBackupApp(t *testing.T) *planApp {
 }
 
 func TestReleasedPlanWithTheBackupJobGivesItsDrills(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedBackupApp(t)
 	p.call("test", exitHeld)
 
@@ -95,6 +97,7 @@ func TestReleasedPassWithTheBackupJobStillCounts(t *testing.T) {
 }
 
 func TestReleasedLibraryAndBackupJobCanBeUpdated(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedBackupApp(t)
 	p.call("runbook update", exitHeld)
 	p.call("runbook update", exitHeld, "up to date")

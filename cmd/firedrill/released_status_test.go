@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -28,6 +29,7 @@ func newReleasedImportApp(t *testing.T) *planApp {
 }
 
 func TestReleasedPlanWithFourStartersGivesItsDrills(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedImportApp(t)
 	if err := os.Mkdir("out", 0o700); err != nil { // the run directory of the app's drills
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 const (
@@ -87,6 +88,7 @@ func TestUpdateKeepsTheAnswersOfTheOutagePage(t *testing.T) {
 }
 
 func TestUpdateKeepsEditedFiles(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for _, c := range []struct {
 		name            string
 		newApp          func(*testing.T) *planApp

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports/outline"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -53,6 +54,7 @@ func client(host string) string { return "http://" + host + ".example:2379" }
 // A script calls firedrill for exactly what the steps do, in their order, with all
 // that is known in its place.
 func TestGeneratedRunbooksMatchTheSteps(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	if len(shells()) == 0 {
 		t.Skip("there is no POSIX shell here")
 	}

@@ -6,6 +6,7 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -84,6 +85,7 @@ func TestUpdateKeepsAnEditedBackupScript(t *testing.T) {
 }
 
 func TestInstallRefusesWhatWouldBreakAJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	u, runbooks := withEarlierJob(t)
 	u.update(runbooks) // adds the installer
 	write(t, "key", "")

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/zap"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // These tests call the functions that run on a host, on files in a temporary directory.
@@ -40,6 +41,7 @@ func inDataDir(t *testing.T, dir, commands string) string {
 }
 
 func TestADatabaseIsReadAsEtcdReadsIt(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for _, c := range []struct{ keys, valueSize, members int }{{1, 32, 1}, {50, 20_000, 3}, {20_000, 512, 60}} {
 		dir := t.TempDir()
 		file := filepath.Join(dir, "snapshot")

@@ -19,6 +19,8 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/backend"
 	"go.etcd.io/etcd/server/v3/storage/mvcc"
 	"go.uber.org/zap"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // store is etcd's own key-value store.
@@ -91,6 +93,7 @@ func backupsOfADeletion(t *testing.T) string {
 }
 
 func TestTheListShowsWhichBackupIsFromBeforeADeletion(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	t.Parallel()
 	const header = `BACKUP\n`
 	row := func(fields string) string { return strings.ReplaceAll(fields, " ", " +") + `\n` }
@@ -123,6 +126,7 @@ func TestTheListOrdersArchivesByTheirNames(t *testing.T) {
 }
 
 func TestTheListComparesOnlyABackupWithAnEarlierOneOfItsCluster(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	t.Parallel()
 	prepare := `mkdir store; from=` + backupsOfADeletion(t) + `
 		archive() { cp "$from/$1" "store/etcd-20300101T$2-00000000000000$3-m1.tar.age"; }; find_key() { :; }`

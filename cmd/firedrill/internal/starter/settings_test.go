@@ -3,6 +3,8 @@ package starter
 import (
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 // readSettings runs the part of a script that reads a host's settings, on its files in a cluster directory. change is a script
@@ -21,6 +23,7 @@ func readSettings(t *testing.T, r Runbook, dir, host, change string) string {
 }
 
 func TestScriptsReadTheSettingsOfTheSamples(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for _, c := range []struct{ sample, host, move string }{
 		{"tls", "db-2", "s,/srv/etcd/data,/mnt/etcd,"},
 		{"testdata/own-disks", "db-1", "s,/wal/etcd,/mnt/wal,"},

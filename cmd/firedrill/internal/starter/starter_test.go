@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -105,6 +106,7 @@ func TestFactsPassShellCheck(t *testing.T) {
 }
 
 func TestBothFormsHaveTheSameCode(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	all, err := Files(drill.Options{Cluster: "systemd"})
 	if err != nil {
 		t.Fatal(err)

@@ -3,9 +3,12 @@ package starter
 import (
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 func TestLossOfV2KeysGetsAWarning(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const config = "name: HOST\ninitial-advertise-peer-urls: http://HOST:2380\ninitial-cluster: " + peers + "\n"
 	configFile := func(line string) files {
 		return files{unitFile: unit("ExecStart=/usr/bin/etcd --config-file /etc/etcd.yaml"), "HOST/etc/etcd.yaml": config + line}

@@ -2,9 +2,14 @@
 
 package clusterimport
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+)
 
 func TestAMissingFileIsRecognizedInAnyWording(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for _, wording := range []string{"& (os error 2)", "entity not found"} {
 		t.Run(wording, func(t *testing.T) {
 			importA(t, "-- a/says/wording --\ns/No such file or directory$/"+wording+"/\n")

@@ -5,6 +5,8 @@ package clusterimport
 import (
 	"os"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 )
 
 const (
@@ -13,6 +15,7 @@ const (
 )
 
 func TestDiffComparesTheWholeMember(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importA(t, "-- a/says/list --\n"+`{"members":[`+entryOfA+"]}\n")
 	for _, c := range []struct{ from, to, want string }{
 		{"http://a:2380", "http://localhost:2380", "etcd lists the peer URLs http://localhost:2380, but the files have http://a:2380"},
@@ -64,6 +67,7 @@ func TestPodsAndContainersStartAtBootThroughOtherUnits(t *testing.T) {
 }
 
 func TestOwnSettingsOfARemovedHostAreAConflict(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const list = `{"members":[` + entryOfA + entryOfB + "]}\n"
 	fakeNodes(t, memberNode("a")+memberNode("b")+"-- a/says/list --\n"+list+"-- b/says/list --\n"+list+
 		"-- b/says/hostname --\nb.example\n-- b/says/printenv --\n192.0.2.1 50000 192.0.2.7 22\n-- b/says/path --\n/opt/bin\n")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -75,6 +76,7 @@ func TestDiffRequiresThatAChangedStarterJobIsInstalled(t *testing.T) {
 }
 
 func TestDiffReportsAFailureOfTheStarterJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importWithStarterJob(t, "")
 	edit(t, "a/says/list-units", "inactive dead", "activating start")
 	wantDiff(t, DiffOptions{}, "unread a: could not determine the last result of etcd-backup.service")
@@ -104,6 +106,7 @@ func TestDiffComparesTheKeyAndTheDestination(t *testing.T) {
 }
 
 func TestDiffSaysThatItHasNoSettingsToCompare(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importWithStarterJob(t, "")
 	wantIn(t, wantDiff(t, DiffOptions{}), "were not compared, because no plan")
 	options := DiffOptions{BackupSettings: "backup.conf"}

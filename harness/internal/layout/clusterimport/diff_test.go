@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -239,6 +240,7 @@ func TestDiffKeepsSecretsOut(t *testing.T) {
 }
 
 func TestDiffFollowsTheMembers(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importA(t, memberNode("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
 	const entry = `,{"name":"b","peerURLs":["http://b:2380"]}`
 	edit(t, "a/says/list", "]", entry+"]")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
@@ -23,6 +24,7 @@ for task in sys.argv[2:]:
 `
 
 func TestSkippedTasksCountUnlessThePlaybookSupportsDebian(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("this machine has no Python")
 	}
