@@ -40,7 +40,7 @@ has_new_log_disk() {
 # prepare_join INITIAL_CLUSTER
 prepare_join() {
     enter_phase clearing
-    if has_new_log_disk && ! etcd_may -w "${wal_dir%/*}/"; then chown "$user" "${wal_dir%/*}"; fi
+    if [[ $user ]] && has_new_log_disk; then chown "$user" "${wal_dir%/*}"; fi
     edit_settings "$state_file" "$state_edit"
     edit_settings "$members_file" "${members_edit//@MEMBERS@/$1}"
     discard_staged_files
