@@ -2,6 +2,7 @@ package sections
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -84,7 +85,7 @@ const maxStopLetters = 50
 func describeStop(r reports.Report) string {
 	why := r.Procedure.Detail
 	if r.StoppedAt != nil && r.StoppedAt.Output != "" {
-		why = words.ErrorIn(r.StoppedAt.Output)
+		why = strings.ReplaceAll(words.ErrorIn(r.StoppedAt.Output), "\n", " ")
 	}
 	return words.Clip(words.FirstLine(why), maxStopLetters)
 }
