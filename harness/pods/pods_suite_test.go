@@ -18,7 +18,7 @@ import (
 )
 
 func TestPods(t *testing.T) {
-	needs.Declare(t, needs.Kubernetes)
+	needs.Declare(t, needs.Kubernetes, needs.Slow)
 	node := onenode.Open(t)
 	if err := node.LoadProgram(t.Context(), testOptions.Image, "/proc/self/exe"); err != nil {
 		t.Fatal(err)
