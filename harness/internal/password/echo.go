@@ -6,55 +6,105 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// builtinWithValues matches the start of a test, and of `: "${NAME:=VALUE}"`, as `set -x` prints them.
+const builtinWithValues = `(?::|'\['|\[\[?|test) `
+
+// commandWithValues matches the start of a command that only assigns or tests values.
+const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
+
 var (
+	hasValues = lazyregexp.New(`^` + commandWithValues)
+	// testsFile matches the test of one file, whose path stays visible.
+	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
+	wholeTest = lazyregexp.New(`^'?\[.* '?\]\]?'?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
+	valueOwner        = lazyregexp.New(`(\w+)\+?=$|(:|\[\[?|test) $`)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
 	escapedQuote = lazyregexp.New(`'\\''|[ =(]\$'(?:\\.|[^'\\])*'`)
 )
 
-// echoFilter masks the assignments that `set -x` prints, because the output does not show whether they come from a sourced file.
+// echoFilter masks the values that `set -x` prints in assignments and tests, because the output does not show whether they come
+// from a sourced file.
 type echoFilter struct {
-	inValue bool // a quoted value has begun on an earlier line
+	inQuotes  bool // a quoted value has begun on an earlier line
+	linesLeft int  // an unquoted value may continue for so many lines, or until the next prompt
 }
 
-// withoutEchoedValues applies an echoFilter to a whole text.
-func withoutEchoedValues(output string) string {
-	if !strings.HasPrefix(output, "+") && !strings.Contains(output, "\n+") {
+// apply masks the next lines of an output.
+func (f *echoFilter) apply(m *Masker, output string) string {
+	hasEcho := strings.HasPrefix(output, "+") || strings.Contains(output, "\n+") || len(m.prompts.patterns) > 0
+	if !hasEcho && *f == (echoFilter{}) {
 		return output
 	}
-	var filter echoFilter
 	var masked strings.Builder
 	for line := range strings.Lines(output) {
-		masked.WriteString(filter.line(line))
+		text := strings.TrimRight(line, "\r\n")
+		masked.WriteString(f.line(m, text) + line[len(text):])
 	}
 	return masked.String()
 }
 
-// line masks the next line, and keeps its line break.
-func (f *echoFilter) line(line string) string {
-	text := strings.TrimRight(line, "\r\n")
-	lineBreak := line[len(text):]
-	withoutEscapes := escapedQuote.ReplaceAllString(text, "")
+func (f *echoFilter) line(m *Masker, line string) string {
+	withoutEscapes := escapedQuote.ReplaceAllString(line, "")
 	togglesQuote := strings.Count(withoutEscapes, "'")%2 == 1
-	if f.inValue {
-		f.inValue = !togglesQuote
-		return mask + lineBreak
+	if f.inQuotes {
+		f.inQuotes = !togglesQuote
+		return mask
+	}
+	plain := colour.ReplaceAllString(line, "")
+	_, hasPrompt := m.prompts.find(plain)
+	if f.linesLeft > 0 && !hasPrompt {
+		f.linesLeft--
+		return mask
 	}
 
-	before := echoedValue.FindString(text)
-	if _, command, _ := strings.Cut(text, " "); before == "" || (!togglesQuote && showsNoValue(command)) {
+	*f = echoFilter{}
+	e, ok := m.echoIn(plain)
+	breaks, isUnquoted := m.unquoted[e.owner]
+	if !ok || (!togglesQuote && !isUnquoted && showsNoValue(m.replace(e.command))) {
 		return line
 	}
-	f.inValue = togglesQuote && opensQuote.MatchString(withoutEscapes)
-	return strings.ReplaceAll(before, "'", "") + mask + lineBreak
+	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
+	if hasPrompt && !f.inQuotes && !wholeTest.MatchString(e.command) {
+		f.linesLeft = breaks
+	}
+	return strings.ReplaceAll(e.visible, "'", "") + mask
+}
+
+// echoedCommand is a line of `set -x` that may have values.
+type echoedCommand struct {
+	visible string // the line up to its first value
+	command string // the line without its prompt
+	owner   string // the key of its first value in unquotedValues
+}
+
+func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
+	if at, _ := m.prompts.find(line); at >= 0 {
+		e.command = line[at:]
+		start := hasValues.FindString(e.command)
+		return echoedCommand{visible: line[:at] + start, command: e.command, owner: ownerOf(start)}, !testsFile.MatchString(e.command)
+	}
+	e.visible = echoedValue.FindString(line)
+	e.owner = ownerOf(e.visible)
+	_, e.command, _ = strings.Cut(line, " ")
+	return e, e.visible != ""
+}
+
+// ownerOf returns the variable or the builtin at the end of the text before a value.
+func ownerOf(text string) string {
+	owner := valueOwner.FindStringSubmatch(text)
+	if owner == nil {
+		return ""
+	}
+	return owner[1] + owner[2]
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.
 func showsNoValue(command string) bool {
-	isUnderstood := leadingAssignment.MatchString(command) || isKnownProgram(strings.Fields(command))
-	return isUnderstood && !strings.HasPrefix(command, ": ") && WithoutValues(command) == command
+	isUnderstood := leadingAssignment.MatchString(command) || (isKnownProgram(strings.Fields(command)) && !hasValues.MatchString(command))
+	return isUnderstood && WithoutValues(command) == command
 }

@@ -16,6 +16,10 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"+ export 'A=\none'\n+ ls":                                 "+ export A=***\n***\n+ ls",
 		"+ A=two words":                                            "+ A=***",
 		"+ : one":                                                  "+ : ***",
+		"+ [[ -n one ]]\n+ '[' one = two ']'\n+ test -z one":       "+ [[ ***\n+ [ ***\n+ test ***",
+		"+ [ -f /srv/a.db ]\n+ [[ ! -d /srv ]]":                    "+ [ -f /srv/a.db ]\n+ [[ ! -d /srv ]]",
+		"+ echo '[ ERROR ] no backup'":                             "+ echo '[ ERROR ] no backup'",
+		"+ [ -f a -a -n one ]":                                     "+ [ ***",
 		"+ export A B=one":                                         "+ export A B=***",
 		"+ export A=one 'B=two\nthree'\n+ ls":                      "+ export A=***\n***\n+ ls",
 		"+[3]A=one":                                                "+[3]A=***",
@@ -46,7 +50,7 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 }
 
 func TestAValueWithEscapesDoesNotHideTheNextLine(t *testing.T) {
-	got := withoutEchoedValues(`+ msg=$'\E[31mCan\'t connect '` + "\nerror: no route to host\n")
+	got := new(Masker).Text(`+ msg=$'\E[31mCan\'t connect '` + "\nerror: no route to host\n")
 	if want := "+ msg=" + mask + "\nerror: no route to host\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -28,6 +28,9 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
+	prompts  prompts
+	unquoted unquotedValues
+
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
 
@@ -88,7 +91,10 @@ func (m *Masker) Input(command, input string) string {
 
 // Text returns output or a message without passwords. It learns only private keys, and from the commands that `set -x` echoes, because
 // prose such as "--password string" in a program's help would teach it ordinary words.
-func (m *Masker) Text(text string) string {
+func (m *Masker) Text(text string) string { return m.textAfter(new(echoFilter), text) }
+
+// textAfter is Text for a part of an output. The filter has seen the parts before it.
+func (m *Masker) textAfter(filter *echoFilter, text string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.learnPrivateKeys(text)
@@ -97,7 +103,7 @@ func (m *Masker) Text(text string) string {
 			m.learn(line)
 		}
 	}
-	return withoutEchoedValues(m.replace(text))
+	return m.replace(filter.apply(m, text))
 }
 
 // Known returns a text without the passwords that are remembered. It is much faster than Text.

@@ -66,10 +66,5 @@ func (s *Stream) Line(line string) string {
 	default:
 		s.keyData = nil
 	}
-	masked := s.Masker.Text(line) // it must learn from the whole line
-	if s.echo.inValue {
-		return s.Masker.Text(s.echo.line(line))
-	}
-	s.echo.line(line)
-	return masked
+	return s.Masker.textAfter(&s.echo, line)
 }
