@@ -1,7 +1,9 @@
 package render_test
 
 import (
+	"cmp"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,6 +135,16 @@ func TestTheTimelineNamesTheLongestSteps(t *testing.T) {
 		g.Expect(unfolded(chart)).NotTo(MatchRegexp("choose_hosts|restore.py"), name)
 		g.Expect(chart).NotTo(MatchRegexp(`class="key[^>]*>\d`), name)
 	}
+}
+
+func TestTheTimelineNamesAFailedLineHoweverShortItIs(t *testing.T) {
+	r := scripted()
+	shortest := slices.MinFunc(r.Runbook.Times, func(a, b harness.LineTime) int { return cmp.Compare(a.Took, b.Took) })
+	r.StoppedAt = &reports.Stop{Place: shortest.Place}
+
+	_, chart, _ := strings.Cut(drillsPage(t, one(r)), `<svg class="chart"`)
+	chart, _, _ = strings.Cut(chart, "</figure>")
+	NewWithT(t).Expect(unfolded(chart)).To(MatchRegexp("choose_hosts .*start_cluster"))
 }
 
 func TestAFailureInTheLibraryIsFoldedUnderItsLine(t *testing.T) {

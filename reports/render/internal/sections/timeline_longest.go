@@ -24,19 +24,33 @@ type timedStep struct {
 	bars  []chart.Bar
 }
 
-// longestSteps returns a lane for each of the longest steps, in the order in which they began.
+// hasFailed reports whether the step's last run has failed.
+func (s timedStep) hasFailed() bool {
+	return len(s.bars) > 0 && s.bars[len(s.bars)-1].Paint == chart.Failed
+}
+
+// longestSteps returns a lane for each of the longest steps, in the order in which they began. The line at which a runbook has
+// failed is always one of them.
 func (c course) longestSteps() (lanes []chart.Lane) {
 	steps := c.timedLines()
+	failed := slices.IndexFunc(steps, timedStep.hasFailed)
 	if len(steps) == 0 {
 		steps = c.timedSteps()
 	}
-	for len(steps) > maxNamedSteps {
-		shortest := slices.MinFunc(steps, func(a, b timedStep) int { return cmp.Compare(a.took, b.took) })
-		i := slices.IndexFunc(steps, func(s timedStep) bool { return s.took == shortest.took })
-		steps = slices.Delete(steps, i, i+1)
-	}
 
-	for _, s := range steps {
+	order := make([]int, len(steps))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(steps[b].took, steps[a].took) })
+	named := order[:min(len(order), maxNamedSteps)]
+	if failed >= 0 && !slices.Contains(named, failed) {
+		named[len(named)-1] = failed
+	}
+	slices.Sort(named)
+
+	for _, at := range named {
+		s := steps[at]
 		for i, bar := range s.bars {
 			s.bars[i].Title = s.label + ": " + human(bar.To-bar.From)
 		}
