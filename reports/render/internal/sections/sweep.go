@@ -48,7 +48,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 			details = append(details, recovered)
 		}
 		runs := Section{
-			Title: "All runs", Tag: "measured", About: "The time to redundancy is measured from the fault.",
+			Title: "All runs", Tag: "measured", About: "The time to redundancy is measured from the fault, without the harness overhead.",
 			Sections: lists.Map(groups, group.everyRun),
 		}
 		details = slices.Concat(details, others, []Section{worstRunOf(r, worst), runs})
