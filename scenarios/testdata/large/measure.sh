@@ -4,6 +4,7 @@
 #
 #   policy     a sweep with a verdict
 #   drill      the first drill of that sweep
+#   job        that drill with the starter backup job, whose archives are compressed and encrypted
 #   rehearse   a rehearsal on processes
 #   overhead   the runbook in a drill, and then on the same hosts without traffic and recording
 #
@@ -45,7 +46,11 @@ write_plan() {
     sed -i -e "s|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=${peers#,}|" \
         -e "\$a ETCD_QUOTA_BACKEND_BYTES=$(((mib * 9 / 8 + 1024) << 20))" cluster/m*/etc/default/etcd
     sed -i '/^\[Service\]/a TimeoutStartSec=600' cluster/all/etc/systemd/system/etcd.service
-    sed -i 's,/latest.db$,/newest.db,' cluster/cluster.yaml # init adds a backup job unless the cluster names its backups
+    if [[ $step == job ]]; then # init adds a backup job unless the cluster names its backups
+        sed -i '/^backup:/d' cluster/cluster.yaml
+    else
+        sed -i 's,/latest.db$,/newest.db,' cluster/cluster.yaml
+    fi
     "$firedrill" init --cluster ./cluster
 }
 runbook=(--cluster ./cluster --runbook runbooks/restore.sh --arg '{backup}' --input yes)
@@ -63,7 +68,7 @@ observe() {
         memory=$((now > memory ? now : memory))
         now=$(($(used_mib) - before))
         disk=$((now > disk ? now : disk))
-        if [[ $step == drill && -s $results/runs.jsonl && ! $is_stopped ]]; then
+        if [[ $step =~ drill|job && -s $results/runs.jsonl && ! $is_stopped ]]; then
             kill -TERM "$pid" || true
             is_stopped=yes
         fi
@@ -129,7 +134,7 @@ case $step in
         sweep 3 14400
         require_held "$results/sweep.json" '.targets[].verdict'
         ;;
-    drill)
+    drill | job)
         write_plan &>"$results/init.log"
         sweep 1 $((86400 / (12 + mib / 32))) # a version that waits for backups needs an interval that fits them
         require_held "$results/sweep.json" '.runs[0].verdict'
@@ -159,7 +164,7 @@ case $step in
         echo "recovery-time/bare $(jq -n "$recovery / $bare")"
         ;;
     *)
-        echo "unknown step $step: use policy, drill, rehearse or overhead" >&2
+        echo "unknown step $step: use policy, drill, job, rehearse or overhead" >&2
         exit 1
         ;;
 esac
