@@ -15,12 +15,13 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
 	// testsFile matches the test of one file, whose path stays visible.
-	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
-	wholeTest = lazyregexp.New(`^'?\[.* '?\]\]?'?$`)
+	testsFile  = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
+	wholeTest  = lazyregexp.New(`^'?\[.* '?\]\]?'?$`)
+	shellError = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
-	valueOwner        = lazyregexp.New(`(\w+)\+?=$|(:|\[\[?|test) $`)
+	valueKey          = lazyregexp.New(`(\w+)\+?=$|(:|\[\[?|test) $`)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
@@ -36,8 +37,8 @@ type echoFilter struct {
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	hasEcho := strings.HasPrefix(output, "+") || strings.Contains(output, "\n+") || len(m.prompts.patterns) > 0
-	if !hasEcho && *f == (echoFilter{}) {
+	mayHaveEcho := strings.HasPrefix(output, "+") || strings.Contains(output, "\n+") || len(m.prompts.patterns) > 0
+	if !mayHaveEcho && *f == (echoFilter{}) {
 		return output
 	}
 	var masked strings.Builder
@@ -57,50 +58,56 @@ func (f *echoFilter) line(m *Masker, line string) string {
 	}
 	plain := colour.ReplaceAllString(line, "")
 	_, hasPrompt := m.prompts.find(plain)
-	if f.linesLeft > 0 && !hasPrompt {
+	if f.linesLeft > 0 && !hasPrompt && !shellError.MatchString(plain) {
 		f.linesLeft--
 		return mask
 	}
 
 	*f = echoFilter{}
 	e, ok := m.echoIn(plain)
-	breaks, isUnquoted := m.unquoted[e.owner]
+	breaks, isUnquoted := m.unquoted[e.key]
 	if !ok || (!togglesQuote && !isUnquoted && showsNoValue(m.replace(e.command))) {
 		return line
 	}
 	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
-	if hasPrompt && !f.inQuotes && !wholeTest.MatchString(e.command) {
+	readsNothing := breaks == maxLineBreaks && strings.HasSuffix(e.command, "=")
+	if hasPrompt && !f.inQuotes && !readsNothing && !wholeTest.MatchString(e.command) && !isQuotedByBash(plain, e.command) {
 		f.linesLeft = breaks
 	}
 	return strings.ReplaceAll(e.visible, "'", "") + mask
+}
+
+// isQuotedByBash reports whether a line break in a command's values would be within quotes. Only bash repeats the plus sign.
+func isQuotedByBash(line, command string) bool {
+	return strings.HasPrefix(line, "++") && !strings.HasPrefix(command, "[[")
 }
 
 // echoedCommand is a line of `set -x` that may have values.
 type echoedCommand struct {
 	visible string // the line up to its first value
 	command string // the line without its prompt
-	owner   string // the key of its first value in unquotedValues
+	key     string // of its first value in unquotedValues
 }
 
 func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
 	if at, _ := m.prompts.find(line); at >= 0 {
 		e.command = line[at:]
 		start := hasValues.FindString(e.command)
-		return echoedCommand{visible: line[:at] + start, command: e.command, owner: ownerOf(start)}, !testsFile.MatchString(e.command)
+		return echoedCommand{visible: line[:at] + start, command: e.command, key: keyOf(start)}, !testsFile.MatchString(e.command)
 	}
 	e.visible = echoedValue.FindString(line)
-	e.owner = ownerOf(e.visible)
+	e.key = keyOf(e.visible)
 	_, e.command, _ = strings.Cut(line, " ")
 	return e, e.visible != ""
 }
 
-// ownerOf returns the variable or the builtin at the end of the text before a value.
-func ownerOf(text string) string {
-	owner := valueOwner.FindStringSubmatch(text)
-	if owner == nil {
+// keyOf returns the variable or the builtin at the end of the text before a value.
+func keyOf(text string) string {
+	key := valueKey.FindStringSubmatch(text)
+	if key == nil {
 		return ""
 	}
-	return owner[1] + owner[2]
+	return key[1] + key[2]
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

@@ -12,11 +12,13 @@ import (
 // A backup job, and a script behind ssh, run without a trace. Only their output shows what they have sourced.
 func TestSetXShowsNoValueOfASourcedFile(t *testing.T) {
 	const settings = `PLAIN=marble
-PIN=77
+PIN=98
 export EXPORTED="marble $PLAIN" SECOND=marble
 WORDS='marble ls'
 : "${DEFAULT:=marble}"
 COMPUTED=$(cat value)
+: "${ENCODED:=marble==}"
+: "${READ:=$(cat value)}"
 LINES='marble one
 
 +marble two
@@ -44,9 +46,10 @@ DIR=/srv/backups
 	for _, shell := range []string{"bash", "sh"} {
 		for _, prompt := range []string{
 			"", `PS4='+ ${LINENO:-1}: '`, `PS4='${LINENO:-1}: '`, `export PS4="[$0] "`, `PS4='>'`, `PS4=--`, `PS4='line${LINENO:-1}'`,
-			`PS4='+$0:${LINENO:-1}:${FUNCNAME-}: '`, `PS4='$0: '`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
+			`PS4='+$0:${LINENO:-1}:${FUNCNAME-}: '`, `PS4='$0: '`,
+			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
 		} {
-			script := prompt + "\nset -x\n. ./settings\nls -d $DIR/none || true\n"
+			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
 			dir := t.TempDir()
 			for name, text := range map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"} {
 				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -70,7 +73,7 @@ DIR=/srv/backups
 			}
 
 			for _, got := range []string{m.Text(string(output)), byLine.String()} {
-				if strings.Contains(got, "marble") || strings.Contains(got, "77") || !strings.Contains(got, "PLAIN=***") {
+				if strings.Contains(got, "marble") || strings.Contains(got, "98") || !strings.Contains(got, "PLAIN=***") {
 					t.Errorf("%s, %s: got\n%s\nwant the names without their values", shell, prompt, got)
 				}
 				if strings.Count(got, "/srv/backups/none") != 2 {
@@ -82,30 +85,42 @@ DIR=/srv/backups
 }
 
 func TestWhatIsKnownOfSetXHidesNoMessage(t *testing.T) {
-	m := new(Masker)
-	m.LearnFile("job", `#!/bin/bash
-# An older version has set PS4 here.
-PS4='${BASH_SOURCE}:${LINENO}: '
-HOSTS="
+	const settings = `HOSTS="
 node1
 node2"
-level=info msg=begun code=$(curl http://node1)
-ssh node1 true
-`)
-	for output, want := range map[string]string{
-		"+ host=node1\nssh: connect to host node1: Connection refused": "+ host=***\nssh: connect to host node1: Connection refused",
-		"job:3: HOSTS=node1\njob:4: ssh node1\nssh: no route to node1": "job:3: HOSTS=***\njob:4: ssh node1\nssh: no route to node1",
-		"+ code=000\nError: no answer":                                 "+ code=***\nError: no answer",
-		"+ [ -z node1 ]\nError: no answer":                             "+ [ ***\nError: no answer",
-		"[ ERROR ] no space left on device":                            "",
-		"job: line 4: : No such file or directory":                     "",
-		"n1 : ok=2 failed=1":                                           "",
-		`level=fatal msg="no space left on device"`:                    "",
-		"Main process exited, code=exited, status=1/FAILURE":           "",
-		"job:12: '[' -f /srv/a.db ']'":                                 "",
+STAMP=$(date +%F)
+KEY=$(cat key)
+level=info msg=begun
+`
+	for _, prompt := range []string{
+		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='${BASH_SOURCE}:${LINENO}: '`,
+		`PS4='+(${BASH_SOURCE}:${LINENO}): ${FUNCNAME[0]:+${FUNCNAME[0]}(): }'`,
 	} {
-		if want = cmp.Or(want, output); m.Text(output) != want {
-			t.Errorf("got %q, want %q", m.Text(output), want)
+		m := new(Masker)
+		m.LearnFile("settings", settings)
+		m.LearnScript(prompt, nil)
+		for output, want := range map[string]string{
+			"+ host=node1\nssh: connect to host node1: refused":  "+ host=***\nssh: connect to host node1: refused",
+			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1": "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
+			"+ STAMP=today\nError: no answer":                    "+ STAMP=***\nError: no answer",
+			"++ KEY=one\nError: no answer":                       "++ KEY=***\nError: no answer",
+			"+ KEY=\nError: no answer":                           "+ KEY=***\nError: no answer",
+			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
+			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
+
+			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":  "",
+			"job:12: '[' -f /srv/a.db ']'":                       "",
+			"Error: no leader":                                   "",
+			"[ ERROR ] no space left on device":                  "",
+			"job: line 4: : No such file or directory":           "",
+			"n1 : ok=2 failed=1":                                 "",
+			"the restore test has failed":                        "",
+			`level=fatal msg="no space left on device"`:          "",
+			"Main process exited, code=exited, status=1/FAILURE": "",
+		} {
+			if want = cmp.Or(want, output); m.Text(output) != want {
+				t.Errorf("%s: got %q, want %q", prompt, m.Text(output), want)
+			}
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package password
 
 import (
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -8,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// maxLineBreaks is the most lines of one value that are masked. It is assumed for the output of a command.
+// maxLineBreaks is the most lines of one value that are masked. It is assumed for the content of a file.
 const maxLineBreaks = 1000
 
 // unquotedValues has the values with a blank or a line break. dash prints them without quotes, and so does bash in [[ ]], so the
@@ -25,30 +26,30 @@ func (u unquotedValues) learn(text string) {
 		return
 	}
 
-	// A script may end at a failed substitution, and then its caller's output would be masked. So only settings count.
-	isSettings := !strings.HasPrefix(text, "#!") || onlyAssigns(tree)
+	// A script may end with an assignment, and then its caller's output would be masked as the rest of a file's content.
+	mayBeSourced := !strings.HasPrefix(text, "#!") || onlyAssigns(tree)
 	var visit func(syntax.Node) bool
 	visit = func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.FuncDecl:
-			outer := isSettings
-			isSettings = false
+			outer := mayBeSourced
+			mayBeSourced = false
 			syntax.Walk(n.Body, visit)
-			isSettings = outer
+			mayBeSourced = outer
 			return false
 		case *syntax.Assign:
 			if n.Name != nil && n.Value != nil {
-				u.add(n.Name.Value, n.Value, isSettings)
+				u.add(n.Name.Value, n.Value, mayBeSourced)
 			}
 		case *syntax.ParamExp:
 			if n.Param != nil && n.Exp != nil && n.Exp.Word != nil && n.Exp.Op == syntax.AssignUnsetOrNull {
-				u.add(n.Param.Value, n.Exp.Word, isSettings)
+				u.add(n.Param.Value, n.Exp.Word, mayBeSourced)
 			}
 		case *syntax.TestClause:
 			u.add("[[", n.X, false)
 		case *syntax.CallExpr:
 			if len(n.Args) > 1 && hasValues.MatchString(n.Args[0].Lit()+" ") {
-				u.add(n.Args[0].Lit(), n, false)
+				u.add(n.Args[0].Lit(), n, mayBeSourced)
 			}
 		}
 		return true
@@ -56,8 +57,8 @@ func (u unquotedValues) learn(text string) {
 	syntax.Walk(tree, visit)
 }
 
-// add notes a value if it has a blank or a line break, also through a variable. withOutput assumes that for a substitution.
-func (u unquotedValues) add(key string, value syntax.Node, withOutput bool) {
+// add notes a value if it has a blank or a line break, also through a variable. With countsFiles, so does $(cat FILE).
+func (u unquotedValues) add(key string, value syntax.Node, countsFiles bool) {
 	breaks := 0
 	hasBlank := false
 	literal := func(text string) {
@@ -77,7 +78,7 @@ func (u unquotedValues) add(key string, value syntax.Node, withOutput bool) {
 				hasBlank = hasBlank || isKnown
 			}
 		case *syntax.CmdSubst:
-			if withOutput {
+			if countsFiles && slices.ContainsFunc(n.Stmts, printsFile) {
 				breaks += maxLineBreaks
 			}
 			return false
@@ -87,6 +88,11 @@ func (u unquotedValues) add(key string, value syntax.Node, withOutput bool) {
 	if hasBlank || breaks > 0 {
 		u[key] = max(u[key], min(breaks, maxLineBreaks))
 	}
+}
+
+func printsFile(statement *syntax.Stmt) bool {
+	call, ok := statement.Cmd.(*syntax.CallExpr)
+	return ok && len(call.Args) > 0 && call.Args[0].Lit() == "cat"
 }
 
 func onlyAssigns(script *syntax.File) bool {
