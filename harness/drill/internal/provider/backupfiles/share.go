@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -33,10 +34,24 @@ list() {
 }
 `
 
+// Version is a file with a certain content.
+type Version struct{ Path, SHA256 string }
+
 // Share gives a directory the same files on all machines, as network storage would. The server gets each client's changes since
-// the last call, and then each client gets the server's files.
-func Share(ctx context.Context, dir string, server harness.Host, clients []harness.Host) error {
+// the last call, and then each client gets the server's files. It returns a client for each file that one has had before.
+func Share(ctx context.Context, dir string, server harness.Host, clients []harness.Host) (map[Version]harness.Host, error) {
 	all := parallel.Map(clients, func(h harness.Host) client { return listClient(ctx, h, dir) })
+	holders := map[Version]harness.Host{}
+	for _, c := range all {
+		for entry := range strings.Lines(c.now) {
+			sum, name, _ := strings.Cut(strings.TrimSuffix(entry, "\n"), " ")
+			holders[Version{Path: path.Join(dir, name), SHA256: sum}] = c.host
+		}
+	}
+	return holders, synchronize(ctx, dir, server, all)
+}
+
+func synchronize(ctx context.Context, dir string, server harness.Host, all []client) error {
 	for _, c := range all {
 		if c.err != nil {
 			return c.err
@@ -100,7 +115,8 @@ func namesOnlyIn(list, other string) (names string) {
 // from.
 func sendChanges(ctx context.Context, dir string, from, to harness.Host, older, newer string) error {
 	// Directories are included to preserve their owners. tar exits with status 1 if a file changed while it was read.
-	const pack = `cd "$1"; { find . -type d; cat; } | tar -c --ignore-failed-read --no-recursion --verbatim-files-from -T - || [ $? = 1 ]`
+	// Its default records of 10 KiB are slow on FUSE.
+	const pack = `cd "$1"; { find . -type d; cat; } | tar -c -b 512 --ignore-failed-read --no-recursion --verbatim-files-from -T - || [ $? = 1 ]`
 	if older == newer {
 		return nil
 	}
@@ -114,7 +130,7 @@ func sendChanges(ctx context.Context, dir string, from, to harness.Host, older, 
 		packErr = run(ctx, from, harness.Streams{In: strings.NewReader(namesOnlyIn(newer, older)), Out: w}, pack, "", dir)
 		_ = w.Close()
 	})
-	err := run(ctx, to, harness.Streams{In: archive}, `tar -C "$1" --numeric-owner --ignore-zeros -x`, "", dir)
+	err := run(ctx, to, harness.Streams{In: archive}, `tar -C "$1" -b 512 --numeric-owner --ignore-zeros -x`, "", dir)
 	_ = archive.Close()
 	packing.Wait()
 	return errors.Join(err, packErr)

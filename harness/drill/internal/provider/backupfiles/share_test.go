@@ -4,6 +4,8 @@ package backupfiles
 
 import (
 	"context"
+	"crypto/sha256"
+	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -37,7 +39,11 @@ func TestShareMergesTheChangesOfAllMachines(t *testing.T) {
 		return out
 	}
 	server, a, b, replacement := newHost(), newHost(), newHost(), newHost()
-	share := func(clients ...harness.Host) error { return Share(t.Context(), "/shelf", server, clients) }
+	var holders map[Version]harness.Host
+	share := func(clients ...harness.Host) (err error) {
+		holders, err = Share(t.Context(), "/shelf", server, clients)
+		return err
+	}
 
 	g.Expect(share(a, b)).To(Succeed())
 	on(a, "mkdir day; echo 1 >day/old; echo 2 >same")
@@ -49,6 +55,11 @@ func TestShareMergesTheChangesOfAllMachines(t *testing.T) {
 	for _, h := range []harness.Host{server, a, b, replacement} {
 		g.Expect(on(h, "grep . *")).To(Equal("a b:4\nlatest:4\nlog:5\nsame:3\n"))
 	}
+
+	version := func(path, content string) Version {
+		return Version{Path: path, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(content)))}
+	}
+	g.Expect(holders).To(And(HaveKeyWithValue(version("/shelf/a b", "4\n"), a), HaveKeyWithValue(version("/shelf/same", "3\n"), b)))
 
 	used := newHost()
 	on(used, "touch other")

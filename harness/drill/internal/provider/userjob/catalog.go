@@ -51,6 +51,8 @@ type catalog struct {
 	contents map[string]*content     // by SHA-256
 	unpacked map[int64]snapshot.Copy // the snapshots that were read since the last release, by revision
 	key      *age.X25519Identity     // decrypts the backups of the starter job; nil for any other job
+
+	holders map[backupfiles.Version]harness.Host // the nodes that had the volumes' files when those were last shared
 }
 
 func newCatalog(s *site.Site, cluster *layout.Cluster) *catalog {
@@ -156,7 +158,7 @@ func (c *catalog) list(ctx context.Context, h harness.Host, location string) (fi
 	}
 	for name, sum := range sums {
 		if c.contents[sum] == nil {
-			if c.contents[sum], err = c.read(ctx, h, name); err != nil {
+			if c.contents[sum], err = c.readVersion(ctx, h, backupfiles.Version{Path: name, SHA256: sum}); err != nil {
 				return nil, err
 			}
 		}
