@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -42,6 +43,7 @@ func (g githubTriggers) paths(event string) (patterns []string) {
 }
 
 func TestWorkflowOfInitRunsOnlyForTheFilesOfItsPlan(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for _, c := range []struct {
 		command  string
 		cluster  string // a directory that exists before the command

@@ -90,6 +90,7 @@ func TestReleasedPlanWithTheBackupJobGivesItsDrills(t *testing.T) {
 }
 
 func TestReleasedPassWithTheBackupJobStillCounts(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedBackupApp(t)
 	p.call("status", exitInconclusive, "1 of 16 drills passed and current")
 	p.call("status --json", exitInconclusive)

@@ -53,6 +53,7 @@ func TestReleasedPlanWithFourStartersGivesItsDrills(t *testing.T) {
 // The plan got its key `backups` after the drill. A drill of that release is current only with the same plan, so the test
 // compares the drills without that key, and the other rows with it.
 func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedImportApp(t)
 	status := func(code int) (keys map[string]json.RawMessage, metrics string) {
 		p.call("status --json --prometheus ../today.prom", code)
@@ -77,6 +78,7 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 }
 
 func TestReleasedResultsKeepTheirStatusWithASalt(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedImportApp(t)
 	p.edit("backups: sample-backup.db", "# salt: random")
 	p.call("status", exitInconclusive)

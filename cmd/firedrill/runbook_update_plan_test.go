@@ -35,6 +35,7 @@ func (p *planApp) expectNoLeftovers() {
 }
 
 func TestStatusProposesTheUpdateBeforeTheDrills(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	p := newReleasedImportApp(t)
 	p.call("status", exitViolated, "next: firedrill runbook update")
 	p.call("runbook update", exitHeld)
@@ -42,6 +43,7 @@ func TestStatusProposesTheUpdateBeforeTheDrills(t *testing.T) {
 }
 
 func TestUpdateRenewsEveryGeneratedFile(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for name, newApp := range map[string]func(*testing.T) *planApp{
 		"8eb1ec5": newReleasedPlanApp, "34ccbfc": newReleasedImportApp, "2a8ddb1": newReleasedBackupApp,
 	} {
@@ -74,6 +76,7 @@ func TestANewPlanNeedsNoUpdate(t *testing.T) {
 }
 
 func TestUpdateKeepsTheAnswersOfTheOutagePage(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const answer = "the safe ($1, \\n)\n  - ask the on-call lead\n"
 	p := newReleasedBackupApp(t)
 	p.editFile(outagePage, "**FILL IN, with who has access**\n", answer)
@@ -136,6 +139,7 @@ func TestUpdateRenewsTheWorkflowOfAPlanWithoutStarters(t *testing.T) {
 }
 
 func TestAReleasedPlanGetsTheBackupJobAndTheNewDrills(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	const addJob = "runbook update runbooks/install-backup.sh"
 	p := newReleasedPlanApp(t)
 	p.call(addJob, exitBroke, "run `firedrill runbook update` first")

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -116,6 +117,7 @@ func (s *statusApp) confirming(line string, setPassword func(string)) []string {
 }
 
 func TestOnlyReadersOfAPasswordCanConfirmIt(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for file := range secretPlaces {
 		for _, c := range []struct {
 			name, salt            string

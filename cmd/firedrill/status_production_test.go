@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -253,6 +254,7 @@ func TestReadyWithAReleasedReportAlone(t *testing.T) {
 }
 
 func TestReadyNeedsARestoreOfTheBackupsSize(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	for name, c := range map[string]struct{ old, text, command string }{
 		"without sizes":  {"24h", "24h", "firedrill policy"},
 		"smaller sizes":  {"24h", "24h, sizes: [7MiB]", "firedrill policy --sizes 64MiB"},

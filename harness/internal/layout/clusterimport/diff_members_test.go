@@ -35,6 +35,7 @@ func TestDiffComparesTheWholeMember(t *testing.T) {
 }
 
 func TestDiffReportsAnEtcdThatNoLongerStartsAtBoot(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importA(t, "")
 	edit(t, "a/says/show", "=enabled", "=disabled")
 	const text = "a: etcd does not start at boot, because etcd.service is disabled"

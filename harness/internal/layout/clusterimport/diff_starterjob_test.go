@@ -53,6 +53,7 @@ func TestImportOnlyProposesAnotherJobAtTheStartersPath(t *testing.T) {
 }
 
 func TestDiffRequiresARecentSuccessOfTheStarterJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importWithStarterJob(t, "")
 	const success = "a/" + layout.StarterJobSuccess
 	must(t, os.Chtimes(success, time.Time{}, time.Now().Add(-30*time.Hour)))
@@ -173,6 +174,7 @@ func TestOnlyItsOwnFindingsCountAgainstTheStarterJob(t *testing.T) {
 }
 
 func TestANewMemberNeedsTheStarterJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importWithStarterJob(t, memberNode("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
 	edit(t, "a/says/list", "]", `,{"name":"b"}]`)
 	const lacksFacts = "differs b: the backup job needs b/opt/etcd-backup/facts.bash"
@@ -181,6 +183,7 @@ func TestANewMemberNeedsTheStarterJob(t *testing.T) {
 }
 
 func TestAnUpdateCopiesOnlyTheFactsOfANewMembersStarterJob(t *testing.T) {
+	needs.Declare(t, needs.CPU)
 	importWithStarterJob(t, memberNode("b")+starterJobOn("b")+"-- b/says/members --\n"+`[{"name":"a"},{"name":"b"}]`)
 	edit(t, "a/says/list", "]", `,{"name":"b"}]`)
 	wantDiff(t, DiffOptions{Update: true, Hosts: []string{"b"}}, "updated b: the member b was added", "unread b: the backup job was not compared")
