@@ -70,16 +70,16 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return line
 	}
 	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
-	readsNothing := breaks == maxLineBreaks && strings.HasSuffix(e.command, "=")
-	if hasPrompt && !f.inQuotes && !readsNothing && !wholeTest.MatchString(e.command) && !isQuotedByBash(plain, e.command) {
+	readsNothing := breaks == maxLineBreaks && strings.HasSuffix(plain, e.key+"=")
+	if hasPrompt && !f.inQuotes && !readsNothing && !wholeTest.MatchString(e.command) && !m.isQuotedByBash(plain, e.command) {
 		f.linesLeft = breaks
 	}
 	return strings.ReplaceAll(e.visible, "'", "") + mask
 }
 
 // isQuotedByBash reports whether a line break in a command's values would be within quotes. Only bash repeats the plus sign.
-func isQuotedByBash(line, command string) bool {
-	return strings.HasPrefix(line, "++") && !strings.HasPrefix(command, "[[")
+func (m *Masker) isQuotedByBash(line, command string) bool {
+	return strings.HasPrefix(line, "++") && !m.prompts.hasTwoPluses && !strings.HasPrefix(command, "[[")
 }
 
 // echoedCommand is a line of `set -x` that may have values.

@@ -11,27 +11,33 @@ import (
 
 // Each line of output is compared with all prompts, so their number and their length are limited.
 const (
-	maxPrompts     = 50
-	maxPromptParts = 200
+	maxPrompts = 50
+	maxPrompt  = 500 // bytes
 )
 
 var (
 	// promptSetting captures a value of PS4 in a script or in YAML, in one of three groups.
 	promptSetting = lazyregexp.New(`\bPS4(?:=|: |\s+value: )(?:\$?'([^']*)'|\\?"((?:\$\([^()]*\)|[^"])*?)\\?"|([^\s;"']*))`)
 	// promptPart matches a character of a prompt, or something that the shell expands: see PROMPTING in bash(1).
-	promptPart = lazyregexp.New("\\\\?\\$(?:\\w+|\\{(?:[^{}]|\\{[^{}]*\\})*\\}|\\((?:[^()]|\\([^()]*\\))*\\))|`[^`]*`|\\\\(?:D\\{.*?\\}|\\d{3}|.)|.")
+	promptPart = lazyregexp.New("\\\\?\\$(?:\\w+|[$?#!]|\\{(?:[^{}]|\\{[^{}]*\\})*\\}|\\((?:[^()]|\\([^()]*\\))*\\))|`[^`]*`|\\\\(?:D\\{.*?\\}|\\d{3}|.)|.")
 	// colour matches a colour code, as a prompt has it and as it is printed. bash repeats its first character.
 	colour = lazyregexp.New(`(?:\\e|\\033|\x1b+)\[[\d;]*m|\\[\[\]]|[\x01\x02]`)
 
-	lineNumber    = lazyregexp.New(`^\\?\$\{?LINENO\b`)
-	timeOfDay     = lazyregexp.New(`^\\[dDtTA@]|\bdate\b|EPOCH|%\(`)
-	optionalText  = lazyregexp.New(`^\\?\$\{\w+(?:\[\d\])?:?\+(.*)\}$`)
+	lineNumber   = lazyregexp.New(`^\\?\$\{?LINENO\b`)
+	timeOfDay    = lazyregexp.New(`^\\[dDtTA@]|\bdate\b|EPOCH|%\(`)
+	optionalText = lazyregexp.New(`^\\?\$\{\w+(?:\[\d\])?:?\+(.*)\}$`)
+	// shellVariable matches the other escapes, and the variables that the shell or the login sets.
+	shellVariable = lazyregexp.New(`^\\[^$]|^\\?\$\{?(?:[0$?#!]|BASH|FUNCNAME|HOSTNAME|USER|SECONDS|SHLVL)`)
+	// formerPrompt matches a value that restores or passes on another one.
+	formerPrompt = lazyregexp.New(`(?i)^\\?\$\{?\w*(?:ps4|old|saved)\w*(?::?-.*)?\}?$`)
+
 	defaultPrompt = lazyregexp.New(`^\++ `)
 )
 
 // prompts are the texts that `set -x` may print before a command. The zero value has only the default.
 type prompts struct {
-	patterns []*lazyregexp.Regexp
+	patterns     []*lazyregexp.Regexp
+	hasTwoPluses bool // one of them looks like the default in a file that bash has sourced
 }
 
 // learn finds the values of PS4 in a file or a command.
@@ -41,10 +47,11 @@ func (p *prompts) learn(text string) {
 	}
 	for _, setting := range promptSetting.FindAllStringSubmatch(text, -1) {
 		ps4 := strings.Join(setting[1:], "")
-		if strings.Contains(ps4, "$") && promptPart.FindString(ps4) == ps4 { // it restores or passes on another value
+		if formerPrompt.MatchString(ps4) {
 			continue
 		}
-		pattern := linePattern(ps4)
+		p.hasTwoPluses = p.hasTwoPluses || strings.HasPrefix(ps4, "++")
+		pattern := linePattern(ps4[:min(len(ps4), maxPrompt)])
 		isKnown := slices.ContainsFunc(p.patterns, func(known *lazyregexp.Regexp) bool { return known.String() == pattern })
 		if !isKnown && len(p.patterns) < maxPrompts {
 			p.patterns = append(p.patterns, lazyregexp.New(pattern))
@@ -56,17 +63,32 @@ func (p *prompts) learn(text string) {
 func linePattern(ps4 string) string {
 	ps4 = strings.ReplaceAll(colour.ReplaceAllString(ps4, ""), `\n`, "\n")
 	ps4 = strings.ToValidUTF8(ps4[strings.LastIndexByte(ps4, '\n')+1:], "")
-	parts := promptPart.FindAllString(ps4, maxPromptParts)
+	parts := promptPart.FindAllString(ps4, -1)
 
 	prompt := "^"
 	for i, part := range parts {
-		prompt += partPattern(part)
-		if i == 0 && utf8.RuneCountInString(part) == 1 { // bash repeats it in a sourced file
-			prompt += "+"
+		pattern := partPattern(part)
+		switch {
+		case i == 0 && utf8.RuneCountInString(part) == 1: // bash repeats it in a sourced file
+			pattern += "+"
+		case i == len(parts)-1 && pattern == anyText: // it must not end within a word
+			pattern = `(?:` + anyText + ` )??`
 		}
+		prompt += pattern
 	}
-	return prompt + ` *(` + commandWithValues + `)|` + prompt
+	withValues := prompt + ` *(` + commandWithValues + `)`
+	if strings.HasPrefix(prompt, "^"+anyText) || strings.HasPrefix(prompt, "^(?:"+anyText) { // any line would have this prompt
+		return withValues
+	}
+	return withValues + "|" + prompt
 }
+
+// What the shell prints for a part of a prompt.
+const (
+	anyText    = `[^=]*?`
+	wordOrPath = `(?:[^\s=]*?|[./][^=:]*?)`
+	dateText   = `(?:[\d:./,+ TZ-]|[A-Z]+[a-z]{2}\b|UTC|[AP]M|[A-Z]{2,3}T\b)*?`
+)
 
 // partPattern returns a regular expression for what the shell prints for a promptPart.
 func partPattern(part string) string {
@@ -75,16 +97,18 @@ func partPattern(part string) string {
 		return regexp.QuoteMeta(part)
 	case optional != nil:
 		var pattern strings.Builder
-		for _, inner := range promptPart.FindAllString(optional[1], maxPromptParts) {
+		for _, inner := range promptPart.FindAllString(optional[1], -1) {
 			pattern.WriteString(partPattern(inner))
 		}
 		return "(?:" + pattern.String() + ")?"
 	case lineNumber.MatchString(part):
 		return `\d*`
-	case timeOfDay.MatchString(part):
-		return `[\w ,]{0,12}?\d\d[\d:./-][\w:. /+-]{0,24}?`
+	case timeOfDay.MatchString(part): // dash prints \t as it is
+		return `(?:` + dateText + `\d` + dateText + `|` + regexp.QuoteMeta(part) + `)`
+	case shellVariable.MatchString(part):
+		return wordOrPath
 	}
-	return `(?:[^\s=]*?|[./][^=]*?)` // a word, or a path with blanks
+	return anyText
 }
 
 // find reports whether a line without colours begins with a prompt. If a command with values follows it, offset is where that

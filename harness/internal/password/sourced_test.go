@@ -47,6 +47,7 @@ DIR=/srv/backups
 		for _, prompt := range []string{
 			"", `PS4='+ ${LINENO:-1}: '`, `PS4='${LINENO:-1}: '`, `export PS4="[$0] "`, `PS4='>'`, `PS4=--`, `PS4='line${LINENO:-1}'`,
 			`PS4='+$0:${LINENO:-1}:${FUNCNAME-}: '`, `PS4='$0: '`,
+			`PS4='[$$] '`, `PS4='[\d \t] '`, `PS4="$(date) "`, `PS4='++ '`, `tag='[backup job]'; PS4="$tag "`, `tag='[a job] '; PS4=$tag`,
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
@@ -93,7 +94,7 @@ KEY=$(cat key)
 level=info msg=begun
 `
 	for _, prompt := range []string{
-		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='${BASH_SOURCE}:${LINENO}: '`,
+		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='$0: '`, `PS4='${BASH_SOURCE}:${LINENO}: '`,
 		`PS4='+(${BASH_SOURCE}:${LINENO}): ${FUNCNAME[0]:+${FUNCNAME[0]}(): }'`,
 	} {
 		m := new(Masker)
@@ -108,15 +109,17 @@ level=info msg=begun
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
 
-			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":  "",
-			"job:12: '[' -f /srv/a.db ']'":                       "",
-			"Error: no leader":                                   "",
-			"[ ERROR ] no space left on device":                  "",
-			"job: line 4: : No such file or directory":           "",
-			"n1 : ok=2 failed=1":                                 "",
-			"the restore test has failed":                        "",
-			`level=fatal msg="no space left on device"`:          "",
-			"Main process exited, code=exited, status=1/FAILURE": "",
+			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":   "",
+			"job:12: '[' -f /srv/a.db ']'":                        "",
+			"2027/01/04 13:08:29 ERROR : etcd.db: Failed to copy": "",
+			"13:08:29 dd if=/a of=/b":                             "",
+			"Error: no leader":                                    "",
+			"[ ERROR ] no space left on device":                   "",
+			"/opt/job: line 4: : No such file or directory":       "",
+			"n1 : ok=2 failed=1":                                  "",
+			"the restore test has failed":                         "",
+			`level=fatal msg="no space left on device"`:           "",
+			"Main process exited, code=exited, status=1/FAILURE":  "",
 		} {
 			if want = cmp.Or(want, output); m.Text(output) != want {
 				t.Errorf("%s: got %q, want %q", prompt, m.Text(output), want)

@@ -21,8 +21,9 @@ import (
 // minSnapshot is less than a drill's smallest snapshot has, however well it is compressed.
 const minSnapshot = 1 << 10
 
-// read verifies a file while it arrives. A backup can have gigabytes, so only its snapshot is written to this machine's disk.
-func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*content, error) {
+// read verifies a file while it arrives, and copies it to also. A backup can have gigabytes, so only its snapshot is written to
+// this machine's disk.
+func (c *catalog) read(ctx context.Context, h harness.Host, name string, also io.Writer) (*content, error) {
 	examine := c.examine
 	if c.key != nil {
 		examine = c.examineWithKey
@@ -36,7 +37,7 @@ func (c *catalog) read(ctx context.Context, h harness.Host, name string) (*conte
 	var reading crew.Crew
 	reading.Go(func() {
 		defer func() { w.CloseWithError(readErr) }()
-		readErr = backupfiles.Read(ctx, h, name, w)
+		readErr = backupfiles.Read(ctx, h, name, io.MultiWriter(w, also))
 	})
 	found, err := examine(ctx, arriving)
 	_, _ = io.Copy(io.Discard, arriving) // its only error is readErr

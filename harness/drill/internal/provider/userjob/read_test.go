@@ -4,7 +4,9 @@ import (
 	"archive/tar"
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -46,7 +49,9 @@ func TestABackupIsVerifiedWhileItArrives(t *testing.T) {
 	c := newCatalog(nil, &layout.Cluster{Job: &layout.BackupJob{}})
 	c.key = key
 	defer c.release()
-	read := func(h printingHost) (*content, error) { return c.read(t.Context(), h, "/backups/etcd.tar.age") }
+	read := func(h printingHost) (*content, error) {
+		return c.read(t.Context(), h, "/backups/etcd.tar.age", io.Discard)
+	}
 
 	g.Expect(read(printingHost{output: whole[:len(whole)/2], err: harness.ErrHostOff})).Error().To(MatchError(harness.ErrHostOff))
 	truncated, err := read(printingHost{output: whole[:len(whole)-1]})
@@ -56,4 +61,16 @@ func TestABackupIsVerifiedWhileItArrives(t *testing.T) {
 
 	g.Expect(read(printingHost{output: whole})).To(Equal(&content{size: int64(len(whole)), packed: "age, tar", cipher: "age", revision: 101}))
 	g.Expect(c.unpacked).To(HaveLen(1))
+
+	version := backupfiles.Version{Path: "/backups/etcd.tar.age", SHA256: fmt.Sprintf("%x", sha256.Sum256(whole))}
+	for name, hosts := range map[string]struct{ node, workstation printingHost }{
+		"the node has it":         {printingHost{output: whole}, printingHost{err: errors.New("not to be asked")}},
+		"the node is off":         {printingHost{err: harness.ErrHostOff}, printingHost{output: whole}},
+		"the node has changed it": {printingHost{output: whole[:len(whole)/2]}, printingHost{output: whole}},
+	} {
+		c.holders = map[backupfiles.Version]harness.Host{version: hosts.node}
+		found, err := c.readVersion(t.Context(), hosts.workstation, version)
+		g.Expect(err).NotTo(HaveOccurred(), name)
+		g.Expect(found.revision).To(BeEquivalentTo(101), name)
+	}
 }

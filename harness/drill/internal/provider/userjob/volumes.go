@@ -2,6 +2,9 @@ package userjob
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"io"
 	"maps"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -26,13 +29,15 @@ func (c *catalog) shareVolumes(ctx context.Context) error {
 	return nil
 }
 
-// readVersion reads a file that h has listed. It prefers the node that has written a volume's file, because the workstation is
+// readVersion reads a file that h has listed. It prefers a node that has the same file in a volume, because the workstation is
 // reached through the container engine, which is several times slower.
 func (c *catalog) readVersion(ctx context.Context, h harness.Host, v backupfiles.Version) (*content, error) {
 	if node, ok := c.holders[v]; ok {
-		if found, err := c.read(ctx, node, v.Path); err == nil { // the node may have been powered off meanwhile
+		sum := sha256.New()
+		found, err := c.read(ctx, node, v.Path, sum)
+		if err == nil && hex.EncodeToString(sum.Sum(nil)) == v.SHA256 { // the node may be off by now, or have changed the file
 			return found, nil
 		}
 	}
-	return c.read(ctx, h, v.Path)
+	return c.read(ctx, h, v.Path, io.Discard)
 }
