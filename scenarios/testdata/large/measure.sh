@@ -4,7 +4,7 @@
 #
 #   policy     a sweep with a verdict
 #   drill      the first drill of that sweep
-#   job        that drill with the starter backup job, whose archives are compressed and encrypted
+#   job        that drill with the starter backup job, whose archives are encrypted
 #   rehearse   a rehearsal on processes
 #   overhead   the runbook in a drill, and then on the same hosts without traffic and recording
 #
