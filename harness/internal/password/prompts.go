@@ -15,9 +15,13 @@ const (
 	maxPrompt  = 500 // bytes
 )
 
+// settingValue captures a value without its quotes, in one of three groups.
+const settingValue = `(?:\$?'([^']*)'|\\?"((?:\$\([^()]*\)|[^"])*?)\\?"|(\$\([^()]*\)|[^\s;"']*))`
+
 var (
-	// promptSetting captures a value of PS4 in a script or in YAML, in one of three groups.
-	promptSetting = lazyregexp.New(`\bPS4(?:=|: |\s+value: )(?:\$?'([^']*)'|\\?"((?:\$\([^()]*\)|[^"])*?)\\?"|([^\s;"']*))`)
+	// promptSetting captures a value of PS4 in a script or in YAML.
+	promptSetting    = lazyregexp.New(`\bPS4(?:=|: |\s+value: )` + settingValue)
+	variableInPrompt = lazyregexp.New(`\$\w+|\$\{\w+\}`)
 	// promptPart matches a character of a prompt, or something that the shell expands: see PROMPTING in bash(1).
 	promptPart = lazyregexp.New("\\\\?\\$(?:\\w+|[$?#!]|\\{(?:[^{}]|\\{[^{}]*\\})*\\}|\\((?:[^()]|\\([^()]*\\))*\\))|`[^`]*`|\\\\(?:D\\{.*?\\}|\\d{3}|.)|.")
 	// colour matches a colour code, as a prompt has it and as it is printed. bash repeats its first character.
@@ -26,10 +30,10 @@ var (
 	lineNumber   = lazyregexp.New(`^\\?\$\{?LINENO\b`)
 	timeOfDay    = lazyregexp.New(`^\\[dDtTA@]|\bdate\b|EPOCH|%\(`)
 	optionalText = lazyregexp.New(`^\\?\$\{\w+(?:\[\d\])?:?\+(.*)\}$`)
-	// shellVariable matches the other escapes, and the variables that the shell or the login sets.
-	shellVariable = lazyregexp.New(`^\\[^$]|^\\?\$\{?(?:[0$?#!]|BASH|FUNCNAME|HOSTNAME|USER|SECONDS|SHLVL)`)
+	// shellVariable matches the other escapes, the variables that the shell or the login sets, and the name of a file.
+	shellVariable = lazyregexp.New(`^\\[^$]|^\\?\$\{?(?:[0$?#!]|BASH|FUNCNAME|HOSTNAME|USER|SECONDS|SHLVL)|^\\?\$\(basename `)
 	// formerPrompt matches a value that restores or passes on another one.
-	formerPrompt = lazyregexp.New(`(?i)^\\?\$\{?\w*(?:ps4|old|saved)\w*(?::?-.*)?\}?$`)
+	formerPrompt = lazyregexp.New(`(?i)^\\?\$\{?(?:\w*ps4|old|saved)\w*(?::?-[^}]*)?\}?$`)
 
 	defaultPrompt = lazyregexp.New(`^\++ `)
 )
@@ -45,8 +49,8 @@ func (p *prompts) learn(text string) {
 	if !strings.Contains(text, "PS4") {
 		return
 	}
-	for _, setting := range promptSetting.FindAllStringSubmatch(text, -1) {
-		ps4 := strings.Join(setting[1:], "")
+	for _, setting := range promptSetting.FindAllStringSubmatch(text, maxPrompts) {
+		ps4 := withVariablesOf(text, strings.Join(setting[1:], ""))
 		if formerPrompt.MatchString(ps4) {
 			continue
 		}
@@ -57,6 +61,18 @@ func (p *prompts) learn(text string) {
 			p.patterns = append(p.patterns, lazyregexp.New(pattern))
 		}
 	}
+}
+
+// withVariablesOf replaces the variables in a prompt that a script assigns exactly once.
+func withVariablesOf(script, ps4 string) string {
+	return variableInPrompt.ReplaceAllStringFunc(ps4[:min(len(ps4), maxPrompt)], func(variable string) string {
+		name := strings.Trim(variable, "${}")
+		values := lazyregexp.New(`\b`+name+`=`+settingValue).FindAllStringSubmatch(script, 2)
+		if name == "PS4" || len(values) != 1 {
+			return variable
+		}
+		return strings.Join(values[0][1:], "")
+	})
 }
 
 // linePattern returns a regular expression for a line that begins with a prompt. It captures a command that has values.
@@ -77,7 +93,7 @@ func linePattern(ps4 string) string {
 		prompt += pattern
 	}
 	withValues := prompt + ` *(` + commandWithValues + `)`
-	if strings.HasPrefix(prompt, "^"+anyText) || strings.HasPrefix(prompt, "^(?:"+anyText) { // any line would have this prompt
+	if !slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText }) { // any line has this prompt
 		return withValues
 	}
 	return withValues + "|" + prompt
@@ -87,7 +103,7 @@ func linePattern(ps4 string) string {
 const (
 	anyText    = `[^=]*?`
 	wordOrPath = `(?:[^\s=]*?|[./][^=:]*?)`
-	dateText   = `(?:[\d:./,+ TZ-]|[A-Z]+[a-z]{2}\b|UTC|[AP]M|[A-Z]{2,3}T\b)*?`
+	dateText   = `(?:[\d:./,+_ TZ-]|[A-Z]+[a-z]{2}\b|[AP]M|UTC|[A-Z]{2,3}T\b|[A-Z]{3,4} \d{4})*?`
 )
 
 // partPattern returns a regular expression for what the shell prints for a promptPart.

@@ -48,6 +48,7 @@ DIR=/srv/backups
 			"", `PS4='+ ${LINENO:-1}: '`, `PS4='${LINENO:-1}: '`, `export PS4="[$0] "`, `PS4='>'`, `PS4=--`, `PS4='line${LINENO:-1}'`,
 			`PS4='+$0:${LINENO:-1}:${FUNCNAME-}: '`, `PS4='$0: '`,
 			`PS4='[$$] '`, `PS4='[\d \t] '`, `PS4="$(date) "`, `PS4='++ '`, `tag='[backup job]'; PS4="$tag "`, `tag='[a job] '; PS4=$tag`,
+			`PS4="[$(date +%F_%T)] "`, `PS4='${BOLD:-}[$0]${RESET:-} '`, `PS4="$(basename $0):1: "`, `PS4="$(echo a job) > "`,
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
@@ -94,7 +95,8 @@ KEY=$(cat key)
 level=info msg=begun
 `
 	for _, prompt := range []string{
-		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='$0: '`, `PS4='${BASH_SOURCE}:${LINENO}: '`,
+		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='$0: '`,
+		`tag='[backup job]'; PS4="$tag "`, "prev=$PS4; PS4=$prev", `PS4='$(basename $0): '`, `PS4='${BASH_SOURCE}:${LINENO}: '`,
 		`PS4='+(${BASH_SOURCE}:${LINENO}): ${FUNCNAME[0]:+${FUNCNAME[0]}(): }'`,
 	} {
 		m := new(Masker)
