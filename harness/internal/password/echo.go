@@ -15,24 +15,34 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
 	// testsFile matches the test of one file, whose path stays visible.
-	testsFile  = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
-	wholeTest  = lazyregexp.New(`^'?\[.* '?\]\]?'?$`)
-	shellError = lazyregexp.New(`^\S+: (?:line )?\d+: `)
+	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
+	// wholeCommand matches a test with its closing bracket, a comparison of numbers, the assignment of an exit status, and a
+	// value that is already masked.
+	wholeCommand = lazyregexp.New(`^'?\[.* '?\]\]?'?$|^test .* -(?:eq|ne|[lg][te]) \d+$|^\w+=\d{1,3}$|[= ]\*\*\*$`)
+	shellError   = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
-	valueKey          = lazyregexp.New(`(\w+)\+?=$|(:|\[\[?|test) $`)
+	// quotedByBash matches a command whose first value is in quotes.
+	quotedByBash = lazyregexp.New(`^(?:[^\s=]+ (?:-\w+ )*|` + beforeValue + `)?\$?'`)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
 	escapedQuote = lazyregexp.New(`'\\''|[ =(]\$'(?:\\.|[^'\\])*'`)
 )
 
+// maxValueLines is the most lines that are masked as the rest of one unquoted value.
+const maxValueLines = 1000
+
 // echoFilter masks the values that `set -x` prints in assignments and tests, because the output does not show whether they come
 // from a sourced file.
+//
+// dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, so they are masked up to
+// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it.
 type echoFilter struct {
 	inQuotes  bool // a quoted value has begun on an earlier line
-	linesLeft int  // an unquoted value may continue for so many lines, or until the next prompt
+	linesLeft int  // an unquoted value may continue for so many lines
+	afterBash bool // the line before had a prompt that only bash prints
 }
 
 // apply masks the next lines of an output.
@@ -63,51 +73,66 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return mask
 	}
 
-	*f = echoFilter{}
+	hasBashPrompt := hasPrompt && strings.HasPrefix(plain, "++") && !m.prompts.hasTwoPluses
+	isBash := hasBashPrompt || f.afterBash
+	*f = echoFilter{afterBash: hasBashPrompt}
 	e, ok := m.echoIn(plain)
-	breaks, isUnquoted := m.unquoted[e.key]
-	if !ok || (!togglesQuote && !isUnquoted && showsNoValue(m.replace(e.command))) {
+	if !ok {
+		return line
+	}
+
+	if hasPrompt && e.mayContinue(isBash) {
+		f.linesLeft = maxValueLines
+	}
+	if e.isEmpty() || (!togglesQuote && !e.mayHaveBlank && showsNoValue(m.replace(e.command))) {
 		return line
 	}
 	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
-	readsNothing := breaks == maxLineBreaks && strings.HasSuffix(plain, e.key+"=")
-	if hasPrompt && !f.inQuotes && !readsNothing && !wholeTest.MatchString(e.command) && !m.isQuotedByBash(plain, e.command) {
-		f.linesLeft = breaks
-	}
 	return strings.ReplaceAll(e.visible, "'", "") + mask
-}
-
-// isQuotedByBash reports whether a line break in a command's values would be within quotes. Only bash repeats the plus sign.
-func (m *Masker) isQuotedByBash(line, command string) bool {
-	return strings.HasPrefix(line, "++") && !m.prompts.hasTwoPluses && !strings.HasPrefix(command, "[[")
 }
 
 // echoedCommand is a line of `set -x` that may have values.
 type echoedCommand struct {
 	visible string // the line up to its first value
 	command string // the line without its prompt
-	key     string // of its first value in unquotedValues
+
+	// These come from the user's files.
+	runsProgram  bool // the assignment is for a program on this line
+	mayHaveBlank bool // what looks like a program may be a part of the value
 }
 
 func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
-	if at, _ := m.prompts.find(line); at >= 0 {
+	at, _ := m.prompts.find(line)
+	if at < 0 {
+		e.visible = echoedValue.FindString(line)
+		_, e.command, _ = strings.Cut(line, " ")
+	} else {
 		e.command = line[at:]
-		start := hasValues.FindString(e.command)
-		return echoedCommand{visible: line[:at] + start, command: e.command, key: keyOf(start)}, !testsFile.MatchString(e.command)
+		e.visible = line[:at] + hasValues.FindString(e.command)
 	}
-	e.visible = echoedValue.FindString(line)
-	e.key = keyOf(e.visible)
-	_, e.command, _ = strings.Cut(line, " ")
-	return e, e.visible != ""
+
+	variable, _, _ := strings.Cut(e.command, "=")
+	e.runsProgram = m.forms.runsProgram(variable, e.command)
+	e.mayHaveBlank = m.forms.mayHaveBlank[variable] && !e.runsProgram
+	return e, e.visible != "" && !testsFile.MatchString(e.command)
 }
 
-// keyOf returns the variable or the builtin at the end of the text before a value.
-func keyOf(text string) string {
-	key := valueKey.FindStringSubmatch(text)
-	if key == nil {
-		return ""
+// isEmpty reports whether the command is an assignment that has no value on this line.
+func (e echoedCommand) isEmpty() bool {
+	return e.command != "" && leadingAssignment.FindString(e.command) == e.command && !strings.Contains(e.command, "'")
+}
+
+// mayContinue reports whether the next line may be an unquoted part of the command's last value.
+func (e echoedCommand) mayContinue(isBash bool) bool {
+	switch {
+	case wholeCommand.MatchString(e.command):
+		return false
+	case strings.HasPrefix(e.command, "[["):
+		return true
+	case isBash, quotedByBash.MatchString(e.command), e.runsProgram:
+		return false
 	}
-	return key[1] + key[2]
+	return e.isEmpty() || e.mayHaveBlank || !showsNoValue(e.command)
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

@@ -11,7 +11,7 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"++ A='one\ntwo\nthree'\nError: no leader":                 "++ A=***\n***\n***\nError: no leader",
 		"++ export 'A=one\ntwo'\n+ ls":                             "++ export A=***\n***\n+ ls",
 		"++ A='it'\\''s'\nError: no leader":                        "++ A=***\nError: no leader",
-		"+ A=it's\nError: no leader":                               "+ A=***\nError: no leader",
+		"+ A=it's\ntwo\n+ ls\nError: no leader":                    "+ A=***\n***\n+ ls\nError: no leader",
 		`+ A={"id":"one", "n":1}`:                                  "+ A=***",
 		"+ export 'A=\none'\n+ ls":                                 "+ export A=***\n***\n+ ls",
 		"+ A=two words":                                            "+ A=***",

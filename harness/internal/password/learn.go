@@ -42,7 +42,8 @@ func (m *Masker) LearnFile(path, text string) {
 
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
-	m.learnEchoes(f.text)
+	m.forms.learn(f.text)
+	m.prompts.learn(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
@@ -56,15 +57,6 @@ func (m *Masker) LearnFile(path, text string) {
 	_, inURLs := f.inURLs()
 	inURLs = slices.DeleteFunc(inURLs, func(s span) bool { return len(f.value(s)) <= memberIDLength || !isToken(f.value(s)) })
 	m.learnLiterals(f, append(f.literalSecrets(), inURLs...))
-}
-
-// learnEchoes remembers how `set -x` would print the commands of a file.
-func (m *Masker) learnEchoes(text string) {
-	if m.unquoted == nil {
-		m.unquoted = unquotedValues{}
-	}
-	m.unquoted.learn(text)
-	m.prompts.learn(text)
 }
 
 // LearnSetting is like LearnFile for one variable.

@@ -28,8 +28,8 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	prompts  prompts
-	unquoted unquotedValues
+	prompts prompts
+	forms   assignmentForms
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable

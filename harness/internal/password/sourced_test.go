@@ -17,6 +17,9 @@ export EXPORTED="marble $PLAIN" SECOND=marble
 WORDS='marble ls'
 : "${DEFAULT:=marble}"
 COMPUTED=$(cat value)
+FETCHED=$(sed '' value)
+API_TOKEN=$(head value)
+AFTER_BREAK=$(echo; head value)
 : "${ENCODED:=marble==}"
 : "${READ:=$(cat value)}"
 LINES='marble one
@@ -52,29 +55,12 @@ DIR=/srv/backups
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
-			dir := t.TempDir()
-			for name, text := range map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"} {
-				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
-			job := exec.CommandContext(t.Context(), shell, "job")
-			job.Dir = dir
-			output, err := job.CombinedOutput()
-			if err != nil {
-				t.Fatalf("%s, %s: %v\n%s", shell, prompt, err, output)
-			}
+			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"})
 
 			m := new(Masker)
 			m.LearnFile("settings", settings)
 			m.LearnScript(script, nil)
-			stream := Stream{Masker: m}
-			var byLine strings.Builder
-			for line := range strings.SplitSeq(string(output), "\n") {
-				byLine.WriteString(stream.Line(line) + "\n")
-			}
-
-			for _, got := range []string{m.Text(string(output)), byLine.String()} {
+			for _, got := range maskedInEachWay(m, output) {
 				if strings.Contains(got, "marble") || strings.Contains(got, "98") || !strings.Contains(got, "PLAIN=***") {
 					t.Errorf("%s, %s: got\n%s\nwant the names without their values", shell, prompt, got)
 				}
@@ -86,12 +72,73 @@ DIR=/srv/backups
 	}
 }
 
+// A file may be rendered from a template, or fetched from a secret store, so the drill has never read it.
+func TestSetXShowsNoValueOfAFileThatIsCreatedOnTheHost(t *testing.T) {
+	const settings = `CONFIG='kind: marble
+marble: two'
+DB_PASSWORD='first-line
+marble'
+AFTER_BREAK='
+marble'
+QUOTES="a 'marble
+marble' b
+marble"
+`
+	const usesValues = `: "${CONFIG:?}"; test none != "$CONFIG"; [ none != "$CONFIG" ]; export COPY="$CONFIG"; CONFIG=none ./upload || true`
+	for _, shell := range []string{"bash", "sh"} {
+		for _, start := range []string{"set -x; . ./settings", ". ./verbose", ". ./settings; set -x"} {
+			script := start + "\n" + usesValues
+			output := outputOfJob(t, shell, map[string]string{
+				"job": script, "settings": settings, "verbose": "set -x\n" + settings, "upload": "#!/bin/sh\necho access denied\n",
+			})
+
+			m := new(Masker)
+			m.LearnFile("settings.j2", "CONFIG='{{ config }}'\nDB_PASSWORD={{password}}\n")
+			m.LearnFile("job", script)
+			for _, got := range maskedInEachWay(m, output) {
+				if strings.Contains(got, "marble") || !strings.Contains(got, "access denied") {
+					t.Errorf("%s, %s: got\n%s\nwant the program's output, and no value", shell, start, got)
+				}
+			}
+		}
+	}
+}
+
+// outputOfJob writes the files to a new directory, and runs the one named job.
+func outputOfJob(t *testing.T, shell string, files map[string]string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	job := exec.CommandContext(t.Context(), shell, "job")
+	job.Dir = dir
+	output, err := job.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%s, %s: %v\n%s", shell, files["job"], err, output)
+	}
+	return string(output)
+}
+
+// maskedInEachWay masks an output line by line, as a whole, and a second time, as at the end of a drill.
+func maskedInEachWay(m *Masker, output string) []string {
+	stream := Stream{Masker: m}
+	var byLine strings.Builder
+	for line := range strings.SplitSeq(output, "\n") {
+		byLine.WriteString(stream.Line(line) + "\n")
+	}
+	return []string{byLine.String(), m.Text(output), m.Text(m.Text(output))}
+}
+
 func TestWhatIsKnownOfSetXHidesNoMessage(t *testing.T) {
 	const settings = `HOSTS="
 node1
 node2"
 STAMP=$(date +%F)
 KEY=$(cat key)
+KEY=$KEY upload
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -103,13 +150,17 @@ level=info msg=begun
 		m.LearnFile("settings", settings)
 		m.LearnScript(prompt, nil)
 		for output, want := range map[string]string{
-			"+ host=node1\nssh: connect to host node1: refused":  "+ host=***\nssh: connect to host node1: refused",
 			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1": "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
-			"+ STAMP=today\nError: no answer":                    "+ STAMP=***\nError: no answer",
+			"++ date\n+ STAMP=today\nError: no answer":           "++ date\n+ STAMP=***\nError: no answer",
+			"++ cat key\n+ KEY=\nError: no answer":               "",
 			"++ KEY=one\nError: no answer":                       "++ KEY=***\nError: no answer",
-			"+ KEY=\nError: no answer":                           "+ KEY=***\nError: no answer",
+			"+ KEY='one two'\nError: no answer":                  "+ KEY=***\nError: no answer",
+			"+ KEY=one upload\nError: no answer":                 "+ KEY=***\nError: no answer",
+			"+ API=3 etcdctl get a\nError: no answer":            "",
+			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
+			"+ test 0 -gt 1024\nError: no answer":                "+ test ***\nError: no answer",
 
 			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":   "",
 			"job:12: '[' -f /srv/a.db ']'":                        "",
