@@ -37,7 +37,7 @@ func (a *assignmentForms) learn(text string) {
 			a.addProgram(call.Assigns[0].Name.Value, call.Args[0].Lit())
 		default:
 			for _, assignment := range call.Assigns {
-				if assignment.Value != nil && mayHaveBlank(assignment.Value) {
+				if assignment.Value != nil && hasBlankOrExpansion(assignment.Value) {
 					a.mayHaveBlank[assignment.Name.Value] = true
 				}
 			}
@@ -52,8 +52,7 @@ func (a *assignmentForms) addProgram(variable, program string) {
 	}
 }
 
-// mayHaveBlank reports whether a value has white space, or a part that the shell expands.
-func mayHaveBlank(value *syntax.Word) (found bool) {
+func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 	syntax.Walk(value, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Lit:

@@ -12,19 +12,26 @@ const builtinWithValues = `(?::|'\['|\[\[?|test) `
 // commandWithValues matches the start of a command that only assigns or tests values.
 const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 
+// completeCommands match the echoed commands that do not continue on the next line.
+var completeCommands = []string{
+	`^'?\[.* '?\]\]?'?$`,                // a test with its closing bracket
+	`^test .* -(?:eq|ne|[lg][te]) \d+$`, // a comparison of numbers
+	`^\w+=\d{1,3}$`,                     // the assignment of an exit status
+	`^(?:\w+=\S* )+\.{0,2}/`,            // variables before the path of a program
+	`[= ]\*\*\*$`,                       // a value that is already masked
+}
+
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
 	// testsFile matches the test of one file, whose path stays visible.
-	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
-	// wholeCommand matches a test with its closing bracket, a comparison of numbers, the assignment of an exit status, and a
-	// value that is already masked.
-	wholeCommand = lazyregexp.New(`^'?\[.* '?\]\]?'?$|^test .* -(?:eq|ne|[lg][te]) \d+$|^\w+=\d{1,3}$|[= ]\*\*\*$`)
-	shellError   = lazyregexp.New(`^\S+: (?:line )?\d+: `)
+	testsFile     = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
+	looksComplete = lazyregexp.New(strings.Join(completeCommands, "|"))
+	shellError    = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
-	// quotedByBash matches a command whose first value is in quotes.
-	quotedByBash = lazyregexp.New(`^(?:[^\s=]+ (?:-\w+ )*|` + beforeValue + `)?\$?'`)
+	// beginsWithQuote matches a command whose first value is in quotes, as bash prints it.
+	beginsWithQuote = lazyregexp.New(`^(?:[^\s=]+ (?:-\w+ )*|` + beforeValue + `)?\$?'`)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
@@ -38,11 +45,13 @@ const maxValueLines = 1000
 // from a sourced file.
 //
 // dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, so they are masked up to
-// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it.
+// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it. The
+// exception is `NAME=VALUE program`, which dash echoes on one line.
 type echoFilter struct {
-	inQuotes  bool // a quoted value has begun on an earlier line
-	linesLeft int  // an unquoted value may continue for so many lines
-	afterBash bool // the line before had a prompt that only bash prints
+	inQuotes  bool   // a quoted value has begun on an earlier line
+	linesLeft int    // an unquoted value may continue for so many lines
+	prompt    string // of the last command with values. An ambiguous prompt is recognised when it repeats.
+	afterBash bool   // the line before had a prompt that only bash prints
 }
 
 // apply masks the next lines of an output.
@@ -68,6 +77,7 @@ func (f *echoFilter) line(m *Masker, line string) string {
 	}
 	plain := colour.ReplaceAllString(line, "")
 	_, hasPrompt := m.prompts.find(plain)
+	hasPrompt = hasPrompt || beginsWithPrompt(plain, f.prompt)
 	if f.linesLeft > 0 && !hasPrompt && !shellError.MatchString(plain) {
 		f.linesLeft--
 		return mask
@@ -75,30 +85,40 @@ func (f *echoFilter) line(m *Masker, line string) string {
 
 	hasBashPrompt := hasPrompt && strings.HasPrefix(plain, "++") && !m.prompts.hasTwoPluses
 	isBash := hasBashPrompt || f.afterBash
-	*f = echoFilter{afterBash: hasBashPrompt}
+	*f = echoFilter{prompt: f.prompt, afterBash: hasBashPrompt}
 	e, ok := m.echoIn(plain)
 	if !ok {
 		return line
 	}
 
-	if hasPrompt && e.mayContinue(isBash) {
+	if (hasPrompt || e.isAssignedAlone) && e.mayContinue(isBash) {
 		f.linesLeft = maxValueLines
 	}
-	if e.isEmpty() || (!togglesQuote && !e.mayHaveBlank && showsNoValue(m.replace(e.command))) {
+	f.prompt = e.prompt
+	if e.isEmpty() || (!togglesQuote && !e.isAssignedAlone && showsNoValue(m.replace(e.command))) {
 		return line
 	}
 	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
 	return strings.ReplaceAll(e.visible, "'", "") + mask
 }
 
+// beginsWithPrompt reports whether a line has a prompt that was printed before. bash repeats its first character in a sourced file.
+func beginsWithPrompt(line, prompt string) bool {
+	if prompt == "" || !strings.HasPrefix(line, prompt[:1]) {
+		return false
+	}
+	return strings.HasPrefix(strings.TrimLeft(line, prompt[:1]), strings.TrimLeft(prompt, prompt[:1]))
+}
+
 // echoedCommand is a line of `set -x` that may have values.
 type echoedCommand struct {
 	visible string // the line up to its first value
+	prompt  string // "" if it matches no known one
 	command string // the line without its prompt
 
 	// These come from the user's files.
-	runsProgram  bool // the assignment is for a program on this line
-	mayHaveBlank bool // what looks like a program may be a part of the value
+	runsProgram     bool // the assignment is for a program on this line
+	isAssignedAlone bool // it is not, and the value may have a blank before what looks like a program
 }
 
 func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
@@ -107,13 +127,13 @@ func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
 		e.visible = echoedValue.FindString(line)
 		_, e.command, _ = strings.Cut(line, " ")
 	} else {
-		e.command = line[at:]
-		e.visible = line[:at] + hasValues.FindString(e.command)
+		e.prompt, e.command = line[:at], line[at:]
+		e.visible = e.prompt + hasValues.FindString(e.command)
 	}
 
 	variable, _, _ := strings.Cut(e.command, "=")
 	e.runsProgram = m.forms.runsProgram(variable, e.command)
-	e.mayHaveBlank = m.forms.mayHaveBlank[variable] && !e.runsProgram
+	e.isAssignedAlone = m.forms.mayHaveBlank[variable] && !e.runsProgram
 	return e, e.visible != "" && !testsFile.MatchString(e.command)
 }
 
@@ -125,14 +145,14 @@ func (e echoedCommand) isEmpty() bool {
 // mayContinue reports whether the next line may be an unquoted part of the command's last value.
 func (e echoedCommand) mayContinue(isBash bool) bool {
 	switch {
-	case wholeCommand.MatchString(e.command):
+	case looksComplete.MatchString(e.command):
 		return false
 	case strings.HasPrefix(e.command, "[["):
 		return true
-	case isBash, quotedByBash.MatchString(e.command), e.runsProgram:
+	case isBash, beginsWithQuote.MatchString(e.command), e.runsProgram:
 		return false
 	}
-	return e.isEmpty() || e.mayHaveBlank || !showsNoValue(e.command)
+	return e.isEmpty() || e.isAssignedAlone || !showsNoValue(e.command)
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

@@ -40,8 +40,14 @@ var (
 
 // prompts are the texts that `set -x` may print before a command. The zero value has only the default.
 type prompts struct {
-	patterns     []*lazyregexp.Regexp
+	patterns     []promptPattern
 	hasTwoPluses bool // one of them looks like the default in a file that bash has sourced
+}
+
+// promptPattern matches a line that begins with a prompt. It captures a command that has values.
+type promptPattern struct {
+	line        *lazyregexp.Regexp
+	isAmbiguous bool // the prompt has no fixed text, so an ordinary line may match too
 }
 
 // learn finds the values of PS4 in a file or a command.
@@ -50,33 +56,40 @@ func (p *prompts) learn(text string) {
 		return
 	}
 	for _, setting := range promptSetting.FindAllStringSubmatch(text, maxPrompts) {
-		ps4 := withVariablesOf(text, strings.Join(setting[1:], ""))
+		ps4 := strings.Join(setting[1:], "")
+		ps4 = ps4[:min(len(ps4), maxPrompt)]
+		if patternOf(ps4).isAmbiguous { // otherwise a variable may have any value
+			ps4 = withVariablesOf(text, ps4)
+		}
 		if formerPrompt.MatchString(ps4) {
 			continue
 		}
 		p.hasTwoPluses = p.hasTwoPluses || strings.HasPrefix(ps4, "++")
-		pattern := linePattern(ps4[:min(len(ps4), maxPrompt)])
-		isKnown := slices.ContainsFunc(p.patterns, func(known *lazyregexp.Regexp) bool { return known.String() == pattern })
+		pattern := patternOf(ps4[:min(len(ps4), maxPrompt)])
+		isKnown := slices.ContainsFunc(p.patterns, func(known promptPattern) bool { return known.line.String() == pattern.line.String() })
 		if !isKnown && len(p.patterns) < maxPrompts {
-			p.patterns = append(p.patterns, lazyregexp.New(pattern))
+			p.patterns = append(p.patterns, pattern)
 		}
 	}
 }
 
-// withVariablesOf replaces the variables in a prompt that a script assigns exactly once.
+// withVariablesOf replaces each variable in a prompt that a script assigns only once, and not from a command.
 func withVariablesOf(script, ps4 string) string {
-	return variableInPrompt.ReplaceAllStringFunc(ps4[:min(len(ps4), maxPrompt)], func(variable string) string {
+	return variableInPrompt.ReplaceAllStringFunc(ps4, func(variable string) string {
 		name := strings.Trim(variable, "${}")
-		values := lazyregexp.New(`\b`+name+`=`+settingValue).FindAllStringSubmatch(script, 2)
+		values := lazyregexp.New(`(?:^|[\s;])`+name+`=`+settingValue).FindAllStringSubmatch(script, 2)
 		if name == "PS4" || len(values) != 1 {
 			return variable
 		}
-		return strings.Join(values[0][1:], "")
+		value := strings.Join(values[0][1:], "")
+		if strings.Contains(value, "$(") || strings.Contains(value, "`") {
+			return variable
+		}
+		return value
 	})
 }
 
-// linePattern returns a regular expression for a line that begins with a prompt. It captures a command that has values.
-func linePattern(ps4 string) string {
+func patternOf(ps4 string) promptPattern {
 	ps4 = strings.ReplaceAll(colour.ReplaceAllString(ps4, ""), `\n`, "\n")
 	ps4 = strings.ToValidUTF8(ps4[strings.LastIndexByte(ps4, '\n')+1:], "")
 	parts := promptPart.FindAllString(ps4, -1)
@@ -93,10 +106,10 @@ func linePattern(ps4 string) string {
 		prompt += pattern
 	}
 	withValues := prompt + ` *(` + commandWithValues + `)`
-	if !slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText }) { // any line has this prompt
-		return withValues
+	if !slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText }) {
+		return promptPattern{line: lazyregexp.New(withValues), isAmbiguous: true}
 	}
-	return withValues + "|" + prompt
+	return promptPattern{line: lazyregexp.New(withValues + "|" + prompt)}
 }
 
 // What the shell prints for a part of a prompt.
@@ -127,8 +140,8 @@ func partPattern(part string) string {
 	return anyText
 }
 
-// find reports whether a line without colours begins with a prompt. If a command with values follows it, offset is where that
-// begins, and otherwise -1.
+// find reports whether a line without colours begins with a prompt that is not ambiguous. If a command with values follows any
+// prompt, offset is where that begins, and otherwise -1.
 func (p *prompts) find(line string) (offset int, hasPrompt bool) {
 	if prompt := defaultPrompt.FindString(line); prompt != "" {
 		hasPrompt = true
@@ -137,9 +150,9 @@ func (p *prompts) find(line string) (offset int, hasPrompt bool) {
 		}
 	}
 	for _, pattern := range p.patterns {
-		at := pattern.FindStringSubmatchIndex(line)
+		at := pattern.line.FindStringSubmatchIndex(line)
 		if at != nil && at[2] >= 0 {
-			return at[2], true
+			return at[2], hasPrompt || !pattern.isAmbiguous
 		}
 		hasPrompt = hasPrompt || (at != nil && at[1] > 0)
 	}

@@ -53,6 +53,7 @@ DIR=/srv/backups
 			`PS4='[$$] '`, `PS4='[\d \t] '`, `PS4="$(date) "`, `PS4='++ '`, `tag='[backup job]'; PS4="$tag "`, `tag='[a job] '; PS4=$tag`,
 			`PS4="[$(date +%F_%T)] "`, `PS4='${BOLD:-}[$0]${RESET:-} '`, `PS4="$(basename $0):1: "`, `PS4="$(echo a job) > "`,
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
+			`PS4='$(uname) '`, `run=backup-$(date +%F); PS4='[$run] '`, `run=backup-$(date +%F); PS4='$run '`, `step=1; PS4='[$step] '; : $((step += 1))`,
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
 			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"})
@@ -157,6 +158,7 @@ level=info msg=begun
 			"+ KEY='one two'\nError: no answer":                  "+ KEY=***\nError: no answer",
 			"+ KEY=one upload\nError: no answer":                 "+ KEY=***\nError: no answer",
 			"+ API=3 etcdctl get a\nError: no answer":            "",
+			"+ LC_ALL=C ./send\nError: no answer":                "+ LC_ALL=***\nError: no answer",
 			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
