@@ -13,7 +13,7 @@ import (
 // files tell a value with a blank from a program that gets a variable.
 type assignmentForms struct {
 	mayHaveBlank map[string]bool     // by variable
-	programs     map[string][]string // by the first variable that is assigned for them
+	programs     map[string][]string // by the first variable that is assigned for them; "" if the shell expands one
 }
 
 // learn finds the assignments in the text of a file.
@@ -69,5 +69,9 @@ func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 
 // runsProgram reports whether an echoed command has a program that the files run with this variable.
 func (a *assignmentForms) runsProgram(variable, command string) bool {
-	return slices.ContainsFunc(strings.Fields(command), func(word string) bool { return slices.Contains(a.programs[variable], word) })
+	programs, words := a.programs[variable], strings.Fields(command)
+	if slices.Contains(programs, "") && !a.mayHaveBlank[variable] {
+		return len(words) > 1
+	}
+	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(programs, word) })
 }

@@ -12,12 +12,11 @@ const builtinWithValues = `(?::|'\['|\[\[?|test) `
 // commandWithValues matches the start of a command that only assigns or tests values.
 const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 
-// completeCommands match the echoed commands that do not continue on the next line.
+// completeCommands match the echoed commands that seldom continue on the next line.
 var completeCommands = []string{
 	`^'?\[.* '?\]\]?'?$`,                // a test with its closing bracket
 	`^test .* -(?:eq|ne|[lg][te]) \d+$`, // a comparison of numbers
 	`^\w+=\d{1,3}$`,                     // the assignment of an exit status
-	`^(?:\w+=\S* )+\.{0,2}/`,            // variables before the path of a program
 	`[= ]\*\*\*$`,                       // a value that is already masked
 }
 
@@ -26,7 +25,9 @@ var (
 	// testsFile matches the test of one file, whose path stays visible.
 	testsFile     = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	looksComplete = lazyregexp.New(strings.Join(completeCommands, "|"))
-	shellError    = lazyregexp.New(`^\S+: (?:line )?\d+: `)
+	// runsPath matches variables before the path of a program.
+	runsPath   = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
+	shellError = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
@@ -45,8 +46,8 @@ const maxValueLines = 1000
 // from a sourced file.
 //
 // dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, so they are masked up to
-// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it. The
-// exception is `NAME=VALUE program`, which dash echoes on one line.
+// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it. But dash
+// echoes `NAME=VALUE program` on one line, so that must be told from a value with a blank.
 type echoFilter struct {
 	inQuotes  bool   // a quoted value has begun on an earlier line
 	linesLeft int    // an unquoted value may continue for so many lines
@@ -118,7 +119,7 @@ type echoedCommand struct {
 
 	// These come from the user's files.
 	runsProgram     bool // the assignment is for a program on this line
-	isAssignedAlone bool // it is not, and the value may have a blank before what looks like a program
+	isAssignedAlone bool // the variable is assigned without a program, and its value may have a blank
 }
 
 func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
@@ -145,14 +146,16 @@ func (e echoedCommand) isEmpty() bool {
 // mayContinue reports whether the next line may be an unquoted part of the command's last value.
 func (e echoedCommand) mayContinue(isBash bool) bool {
 	switch {
-	case looksComplete.MatchString(e.command):
+	case !hasValues.MatchString(e.command), looksComplete.MatchString(e.command):
 		return false
 	case strings.HasPrefix(e.command, "[["):
 		return true
 	case isBash, beginsWithQuote.MatchString(e.command), e.runsProgram:
 		return false
+	case e.isEmpty(), e.isAssignedAlone, strings.HasPrefix(e.command, "local "):
+		return true
 	}
-	return e.isEmpty() || e.isAssignedAlone || !showsNoValue(e.command)
+	return !runsPath.MatchString(e.command) && !showsNoValue(e.command)
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

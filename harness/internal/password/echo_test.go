@@ -29,6 +29,7 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"++ A='one\n+ two\nthree'\n+ ls":                           "++ A=***\n***\n***\n+ ls",
 		"+ A=can't open 'a'\n+ ls":                                 "+ A=***\n+ ls",
 		"+ A=":                                                     "+ A=",
+		"+ local a=one\ntwo\n+ ls":                                 "+ local a=one\n***\n+ ls",
 		"+ local tries=3":                                          "+ local tries=3",
 		"+ dd if=a.db of=b.db":                                     "+ dd if=a.db of=b.db",
 		"+ upload --to=/srv":                                       "+ upload --to=/srv",

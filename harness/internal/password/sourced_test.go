@@ -32,6 +32,8 @@ QUOTED="{
   \"marble\": \"$PLAIN\"
 marble's"
 COPY=$LINES
+OPTIONS="--cacert /etc/ca.pem
+marble"
 SECOND_LINE="x
 $PLAIN"
 BEFORE_PROGRAM="$PLAIN ls"
@@ -140,6 +142,7 @@ node2"
 STAMP=$(date +%F)
 KEY=$(cat key)
 KEY=$KEY upload
+PROFILE=backup "$AWS" s3 ls
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -159,6 +162,8 @@ level=info msg=begun
 			"+ KEY=one upload\nError: no answer":                 "+ KEY=***\nError: no answer",
 			"+ API=3 etcdctl get a\nError: no answer":            "",
 			"+ LC_ALL=C ./send\nError: no answer":                "+ LC_ALL=***\nError: no answer",
+			"+ PROFILE=backup aws s3 ls\nError: no answer":       "+ PROFILE=***\nError: no answer",
+			"+ restic backup --tag app=etcd\nError: no answer":   "+ restic backup --tag app=***\nError: no answer",
 			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
