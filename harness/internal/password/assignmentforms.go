@@ -13,7 +13,7 @@ import (
 // files tell a value with a blank from a program that gets a variable.
 type assignmentForms struct {
 	mayHaveBlank map[string]bool     // by variable
-	programs     map[string][]string // by the first variable that is assigned for them; "" if the shell expands one
+	commands     map[string][]string // the first literal word of each command, or "", by the first variable that is assigned for it
 }
 
 // learn finds the assignments in the text of a file.
@@ -26,7 +26,7 @@ func (a *assignmentForms) learn(text string) {
 		return
 	}
 	if a.mayHaveBlank == nil {
-		*a = assignmentForms{mayHaveBlank: map[string]bool{}, programs: map[string][]string{}}
+		*a = assignmentForms{mayHaveBlank: map[string]bool{}, commands: map[string][]string{}}
 	}
 
 	syntax.Walk(tree, func(node syntax.Node) bool {
@@ -34,7 +34,7 @@ func (a *assignmentForms) learn(text string) {
 		switch {
 		case !ok || len(call.Assigns) == 0:
 		case len(call.Args) > 0:
-			a.addProgram(call.Assigns[0].Name.Value, call.Args[0].Lit())
+			a.addCommand(call.Assigns[0].Name.Value, firstLiteral(call.Args))
 		default:
 			for _, assignment := range call.Assigns {
 				if assignment.Value != nil && hasBlankOrExpansion(assignment.Value) {
@@ -46,10 +46,19 @@ func (a *assignmentForms) learn(text string) {
 	})
 }
 
-func (a *assignmentForms) addProgram(variable, program string) {
-	if !slices.Contains(a.programs[variable], program) {
-		a.programs[variable] = append(a.programs[variable], program)
+func (a *assignmentForms) addCommand(variable, word string) {
+	if !slices.Contains(a.commands[variable], word) {
+		a.commands[variable] = append(a.commands[variable], word)
 	}
+}
+
+func firstLiteral(words []*syntax.Word) string {
+	for _, word := range words {
+		if literal := word.Lit(); literal != "" {
+			return literal
+		}
+	}
+	return ""
 }
 
 func hasBlankOrExpansion(value *syntax.Word) (found bool) {
@@ -67,11 +76,9 @@ func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 	return found
 }
 
-// runsProgram reports whether an echoed command has a program that the files run with this variable.
+// runsProgram reports whether an echoed command looks like one that the files run with this variable.
 func (a *assignmentForms) runsProgram(variable, command string) bool {
-	programs, words := a.programs[variable], strings.Fields(command)
-	if slices.Contains(programs, "") && !a.mayHaveBlank[variable] {
-		return len(words) > 1
-	}
-	return slices.ContainsFunc(words, func(word string) bool { return slices.Contains(programs, word) })
+	known := a.commands[variable]
+	hasKnownWord := slices.ContainsFunc(strings.Fields(command), func(word string) bool { return slices.Contains(known, word) })
+	return hasKnownWord || (len(known) > 0 && runsPath.MatchString(command))
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// builtinWithValues matches the start of a test, and of `: "${NAME:=VALUE}"`, as `set -x` prints them.
-const builtinWithValues = `(?::|'\['|\[\[?|test) `
+// builtinWithValues matches the start of a test, of `eval "$(cat FILE)"` and of `: "${NAME:=VALUE}"`, as `set -x` prints them.
+const builtinWithValues = `(?::|eval|'\['|\[\[?|test) `
 
 // commandWithValues matches the start of a command that only assigns or tests values.
 const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
@@ -16,7 +16,7 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 var completeCommands = []string{
 	`^'?\[.* '?\]\]?'?$`,                // a test with its closing bracket
 	`^test .* -(?:eq|ne|[lg][te]) \d+$`, // a comparison of numbers
-	`^\w+=\d{1,3}$`,                     // the assignment of an exit status
+	`^(?:local )?\w+=\d{1,3}$`,          // the assignment of an exit status
 	`[= ]\*\*\*$`,                       // a value that is already masked
 }
 
@@ -26,8 +26,9 @@ var (
 	testsFile     = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	looksComplete = lazyregexp.New(strings.Join(completeCommands, "|"))
 	// runsPath matches variables before the path of a program.
-	runsPath   = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
-	shellError = lazyregexp.New(`^\S+: (?:line )?\d+: `)
+	runsPath    = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
+	declaration = lazyregexp.New(`^(?:export|readonly|local) `)
+	shellError  = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
@@ -146,16 +147,16 @@ func (e echoedCommand) isEmpty() bool {
 // mayContinue reports whether the next line may be an unquoted part of the command's last value.
 func (e echoedCommand) mayContinue(isBash bool) bool {
 	switch {
-	case !hasValues.MatchString(e.command), looksComplete.MatchString(e.command):
+	case looksComplete.MatchString(e.command):
 		return false
 	case strings.HasPrefix(e.command, "[["):
 		return true
 	case isBash, beginsWithQuote.MatchString(e.command), e.runsProgram:
 		return false
-	case e.isEmpty(), e.isAssignedAlone, strings.HasPrefix(e.command, "local "):
+	case e.isEmpty(), e.isAssignedAlone, declaration.MatchString(e.command):
 		return true
 	}
-	return !runsPath.MatchString(e.command) && !showsNoValue(e.command)
+	return hasValues.MatchString(e.command) && !runsPath.MatchString(e.command) && !showsNoValue(e.command)
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

@@ -55,7 +55,8 @@ DIR=/srv/backups
 			`PS4='[$$] '`, `PS4='[\d \t] '`, `PS4="$(date) "`, `PS4='++ '`, `tag='[backup job]'; PS4="$tag "`, `tag='[a job] '; PS4=$tag`,
 			`PS4="[$(date +%F_%T)] "`, `PS4='${BOLD:-}[$0]${RESET:-} '`, `PS4="$(basename $0):1: "`, `PS4="$(echo a job) > "`,
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
-			`PS4='$(uname) '`, `run=backup-$(date +%F); PS4='[$run] '`, `run=backup-$(date +%F); PS4='$run '`, `step=1; PS4='[$step] '; : $((step += 1))`,
+			`PS4='$(uname) '`, `run=backup-$(date +%F); PS4='[$run] '`, `run=backup-$(date +%F); PS4='$run '`,
+			`step=1; PS4='[$step] '; : $((step += 1))`,
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
 			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"})
@@ -64,7 +65,7 @@ DIR=/srv/backups
 			m.LearnFile("settings", settings)
 			m.LearnScript(script, nil)
 			for _, got := range maskedInEachWay(m, output) {
-				if strings.Contains(got, "marble") || strings.Contains(got, "98") || !strings.Contains(got, "PLAIN=***") {
+				if strings.Contains(got, "marble") || strings.Contains(got, "=98") || !strings.Contains(got, "PLAIN=***") {
 					t.Errorf("%s, %s: got\n%s\nwant the names without their values", shell, prompt, got)
 				}
 				if strings.Count(got, "/srv/backups/none") != 2 {
@@ -77,7 +78,8 @@ DIR=/srv/backups
 
 // A file may be rendered from a template, or fetched from a secret store, so the drill has never read it.
 func TestSetXShowsNoValueOfAFileThatIsCreatedOnTheHost(t *testing.T) {
-	const settings = `CONFIG='kind: marble
+	const settings = `# settings
+CONFIG='kind: marble
 marble: two'
 DB_PASSWORD='first-line
 marble'
@@ -87,16 +89,21 @@ QUOTES="a 'marble
 marble' b
 marble"
 `
-	const usesValues = `: "${CONFIG:?}"; test none != "$CONFIG"; [ none != "$CONFIG" ]; export COPY="$CONFIG"; CONFIG=none ./upload || true`
+	const usesValues = `: "${CONFIG:?}"
+test none != "$CONFIG"
+[ none != "$CONFIG" ]
+export PATH COPY="$CONFIG"
+CONFIG=none "$PWD/upload"
+`
 	for _, shell := range []string{"bash", "sh"} {
-		for _, start := range []string{"set -x; . ./settings", ". ./verbose", ". ./settings; set -x"} {
+		for _, start := range []string{"set -x; . ./settings", ". ./verbose", ". ./settings; set -x", `set -x; eval "$(cat settings)"`} {
 			script := start + "\n" + usesValues
 			output := outputOfJob(t, shell, map[string]string{
 				"job": script, "settings": settings, "verbose": "set -x\n" + settings, "upload": "#!/bin/sh\necho access denied\n",
 			})
 
 			m := new(Masker)
-			m.LearnFile("settings.j2", "CONFIG='{{ config }}'\nDB_PASSWORD={{password}}\n")
+			m.LearnFile("settings.j2", "export CONFIG={{config}}\nDB_PASSWORD={{password}}\n")
 			m.LearnFile("job", script)
 			for _, got := range maskedInEachWay(m, output) {
 				if strings.Contains(got, "marble") || !strings.Contains(got, "access denied") {
@@ -143,6 +150,7 @@ STAMP=$(date +%F)
 KEY=$(cat key)
 KEY=$KEY upload
 PROFILE=backup "$AWS" s3 ls
+STAMP=$STAMP "$BIN/send"
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -164,6 +172,8 @@ level=info msg=begun
 			"+ LC_ALL=C ./send\nError: no answer":                "+ LC_ALL=***\nError: no answer",
 			"+ PROFILE=backup aws s3 ls\nError: no answer":       "+ PROFILE=***\nError: no answer",
 			"+ restic backup --tag app=etcd\nError: no answer":   "+ restic backup --tag app=***\nError: no answer",
+			"+ STAMP=today /opt/send\nError: no answer":          "+ STAMP=***\nError: no answer",
+			"+ local status=1\nError: no answer":                 "",
 			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
