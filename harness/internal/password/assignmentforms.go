@@ -13,7 +13,7 @@ import (
 // files tell a value with a blank from a program that gets a variable.
 type assignmentForms struct {
 	mayHaveBlank map[string]bool     // by variable
-	commands     map[string][]string // the first literal word of each command, or "", by the first variable that is assigned for it
+	words        map[string][]string // literal words of commands, or "", by the first variable that is assigned for the command
 }
 
 // learn finds the assignments in the text of a file.
@@ -26,7 +26,7 @@ func (a *assignmentForms) learn(text string) {
 		return
 	}
 	if a.mayHaveBlank == nil {
-		*a = assignmentForms{mayHaveBlank: map[string]bool{}, commands: map[string][]string{}}
+		*a = assignmentForms{mayHaveBlank: map[string]bool{}, words: map[string][]string{}}
 	}
 
 	syntax.Walk(tree, func(node syntax.Node) bool {
@@ -34,7 +34,11 @@ func (a *assignmentForms) learn(text string) {
 		switch {
 		case !ok || len(call.Assigns) == 0:
 		case len(call.Args) > 0:
-			a.addCommand(call.Assigns[0].Name.Value, firstLiteral(call.Args))
+			first := call.Assigns[0]
+			a.addWord(first.Name.Value, firstLiteral(call.Args))
+			if first.Value != nil && first.Value.Lit() != "" {
+				a.addWord(first.Name.Value, first.Name.Value+"="+first.Value.Lit())
+			}
 		default:
 			for _, assignment := range call.Assigns {
 				if assignment.Value != nil && hasBlankOrExpansion(assignment.Value) {
@@ -46,9 +50,9 @@ func (a *assignmentForms) learn(text string) {
 	})
 }
 
-func (a *assignmentForms) addCommand(variable, word string) {
-	if !slices.Contains(a.commands[variable], word) {
-		a.commands[variable] = append(a.commands[variable], word)
+func (a *assignmentForms) addWord(variable, word string) {
+	if !slices.Contains(a.words[variable], word) {
+		a.words[variable] = append(a.words[variable], word)
 	}
 }
 
@@ -78,7 +82,7 @@ func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 
 // runsProgram reports whether an echoed command looks like one that the files run with this variable.
 func (a *assignmentForms) runsProgram(variable, command string) bool {
-	known := a.commands[variable]
+	known := a.words[variable]
 	hasKnownWord := slices.ContainsFunc(strings.Fields(command), func(word string) bool { return slices.Contains(known, word) })
 	return hasKnownWord || (len(known) > 0 && runsPath.MatchString(command))
 }

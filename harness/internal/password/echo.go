@@ -17,7 +17,8 @@ var completeCommands = []string{
 	`^'?\[.* '?\]\]?'?$`,                // a test with its closing bracket
 	`^test .* -(?:eq|ne|[lg][te]) \d+$`, // a comparison of numbers
 	`^(?:local )?\w+=\d{1,3}$`,          // the assignment of an exit status
-	`[= ]\*\*\*$`,                       // a value that is already masked
+	`^eval [\w./][^=]*$`,                // eval of a program
+	`^[^#]*[= ]\*\*\*$`,                 // a value that is already masked
 }
 
 var (

@@ -78,7 +78,7 @@ DIR=/srv/backups
 
 // A file may be rendered from a template, or fetched from a secret store, so the drill has never read it.
 func TestSetXShowsNoValueOfAFileThatIsCreatedOnTheHost(t *testing.T) {
-	const settings = `# settings
+	const settings = `# *** settings ***
 CONFIG='kind: marble
 marble: two'
 DB_PASSWORD='first-line
@@ -151,6 +151,7 @@ KEY=$(cat key)
 KEY=$KEY upload
 PROFILE=backup "$AWS" s3 ls
 STAMP=$STAMP "$BIN/send"
+run() { REGION=north "$@"; }
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -174,6 +175,8 @@ level=info msg=begun
 			"+ restic backup --tag app=etcd\nError: no answer":   "+ restic backup --tag app=***\nError: no answer",
 			"+ STAMP=today /opt/send\nError: no answer":          "+ STAMP=***\nError: no answer",
 			"+ local status=1\nError: no answer":                 "",
+			"+ REGION=north send\nError: no answer":              "+ REGION=***\nError: no answer",
+			"+ eval send now\nError: no answer":                  "+ eval ***\nError: no answer",
 			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
