@@ -130,7 +130,8 @@ func (m *Masker) echoIn(line string) (e echoedCommand, ok bool) {
 		e.visible = echoedValue.FindString(line)
 		_, e.command, _ = strings.Cut(line, " ")
 	} else {
-		e.prompt, e.command = line[:at], line[at:]
+		e.prompt = line[:at]
+		e.command = line[at:]
 		e.visible = e.prompt + hasValues.FindString(e.command)
 	}
 
