@@ -7,13 +7,21 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+var (
+	// literalForProgram captures `NAME=VALUE` and its name before a program. It also matches within quotes, as in a command for ssh.
+	literalForProgram = lazyregexp.New(`\b((\w+)=[\w./:,-]+) +(?:\w+=(?:"\$\w+"|[^\s'"]*) +)*[\w./$"@{}-]+(?:[\s'";]|$)`)
+	// runsPath matches variables before the path of a program.
+	runsPath = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
 )
 
 // assignmentForms records how the user's files assign each variable. dash echoes `A='one two'` and `A=one two` alike, so only the
 // files tell a value with a blank from a program that gets a variable.
 type assignmentForms struct {
-	mayHaveBlank map[string]bool     // by variable
-	words        map[string][]string // literal words of commands, or "", by the first variable that is assigned for the command
+	mayHaveBlank map[string]bool            // by variable
+	words        map[string]map[string]bool // literal words of commands, or "", by the first variable that is assigned for the command
 }
 
 // learn finds the assignments in the text of a file.
@@ -26,19 +34,18 @@ func (a *assignmentForms) learn(text string) {
 		return
 	}
 	if a.mayHaveBlank == nil {
-		*a = assignmentForms{mayHaveBlank: map[string]bool{}, words: map[string][]string{}}
+		*a = assignmentForms{mayHaveBlank: map[string]bool{}, words: map[string]map[string]bool{}}
 	}
 
+	for _, match := range literalForProgram.FindAllStringSubmatch(text, -1) {
+		a.addWord(match[2], match[1])
+	}
 	syntax.Walk(tree, func(node syntax.Node) bool {
 		call, ok := node.(*syntax.CallExpr)
 		switch {
 		case !ok || len(call.Assigns) == 0:
 		case len(call.Args) > 0:
-			first := call.Assigns[0]
-			a.addWord(first.Name.Value, firstLiteral(call.Args))
-			if first.Value != nil && first.Value.Lit() != "" {
-				a.addWord(first.Name.Value, first.Name.Value+"="+first.Value.Lit())
-			}
+			a.addWord(call.Assigns[0].Name.Value, firstLiteral(call.Args))
 		default:
 			for _, assignment := range call.Assigns {
 				if assignment.Value != nil && hasBlankOrExpansion(assignment.Value) {
@@ -51,9 +58,10 @@ func (a *assignmentForms) learn(text string) {
 }
 
 func (a *assignmentForms) addWord(variable, word string) {
-	if !slices.Contains(a.words[variable], word) {
-		a.words[variable] = append(a.words[variable], word)
+	if a.words[variable] == nil {
+		a.words[variable] = map[string]bool{}
 	}
+	a.words[variable][word] = true
 }
 
 func firstLiteral(words []*syntax.Word) string {
@@ -83,6 +91,6 @@ func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 // runsProgram reports whether an echoed command looks like one that the files run with this variable.
 func (a *assignmentForms) runsProgram(variable, command string) bool {
 	known := a.words[variable]
-	hasKnownWord := slices.ContainsFunc(strings.Fields(command), func(word string) bool { return slices.Contains(known, word) })
+	hasKnownWord := slices.ContainsFunc(strings.Fields(command), func(word string) bool { return known[word] })
 	return hasKnownWord || (len(known) > 0 && runsPath.MatchString(command))
 }

@@ -12,29 +12,23 @@ const builtinWithValues = `(?::|eval|'\['|\[\[?|test) `
 // commandWithValues matches the start of a command that only assigns or tests values.
 const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 
-// completeCommands match the echoed commands that seldom continue on the next line.
-var completeCommands = []string{
-	`^'?\[.* '?\]\]?'?$`,                // a test with its closing bracket
-	`^test .* -(?:eq|ne|[lg][te]) \d+$`, // a comparison of numbers
-	`^(?:local )?\w+=\d{1,3}$`,          // the assignment of an exit status
-	`^eval [\w./][^=]*$`,                // eval of a program
-	`^[^#]*[= ]\*\*\*$`,                 // a value that is already masked
+// completeTests match the echoed tests whose end is visible.
+var completeTests = []string{
+	`^\[ [^\[]* \]$`,
+	`^\[\[ .* \]\]$`,
+	`^test \d* -(?:eq|ne|[lg][te]) \d+$`,
 }
 
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
 	// testsFile matches the test of one file, whose path stays visible.
-	testsFile     = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
-	looksComplete = lazyregexp.New(strings.Join(completeCommands, "|"))
-	// runsPath matches variables before the path of a program.
-	runsPath    = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
-	declaration = lazyregexp.New(`^(?:export|readonly|local) `)
-	shellError  = lazyregexp.New(`^\S+: (?:line )?\d+: `)
+	testsFile      = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
+	isCompleteTest = lazyregexp.New(strings.Join(completeTests, "|"))
+	declaration    = lazyregexp.New(`^(?:export|readonly|local) `)
+	shellError     = lazyregexp.New(`^\S+: (?:line )?\d+: `)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue       = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	leadingAssignment = lazyregexp.New(`^` + beforeValue)
-	// beginsWithQuote matches a command whose first value is in quotes, as bash prints it.
-	beginsWithQuote = lazyregexp.New(`^(?:[^\s=]+ (?:-\w+ )*|` + beforeValue + `)?\$?'`)
 	// opensQuote matches if a line's last quote begins a value. dash prints an apostrophe within a word as it is.
 	opensQuote = lazyregexp.New(`[ =(]'[^']*$`)
 	// escapedQuote matches an apostrophe within a value, and a whole $'...', which bash prints on one line.
@@ -47,9 +41,9 @@ const maxValueLines = 1000
 // echoFilter masks the values that `set -x` prints in assignments and tests, because the output does not show whether they come
 // from a sourced file.
 //
-// dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, so they are masked up to
-// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it. But dash
-// echoes `NAME=VALUE program` on one line, so that must be told from a value with a blank.
+// dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, whatever its first line looks
+// like, so they are masked up to the next prompt. Other output seldom comes in between, because the shell echoes the next command
+// before it runs it. But dash echoes `NAME=VALUE program` on one line. That counts as a value unless the user's files have it.
 type echoFilter struct {
 	inQuotes  bool   // a quoted value has begun on an earlier line
 	linesLeft int    // an unquoted value may continue for so many lines
@@ -94,15 +88,17 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return line
 	}
 
-	if (hasPrompt || e.isAssignedAlone) && e.mayContinue(isBash) {
+	isMasked := plain == e.masked() // an output is masked again when the drill ends
+	if (hasPrompt || e.isAssignedAlone) && !isMasked && e.mayContinue(isBash) {
 		f.linesLeft = maxValueLines
 	}
 	f.prompt = e.prompt
-	if e.isEmpty() || (!togglesQuote && !e.isAssignedAlone && showsNoValue(m.replace(e.command))) {
+	mayBeValue := togglesQuote || (leadingAssignment.MatchString(e.command) && !e.runsProgram)
+	if e.isEmpty() || (!mayBeValue && showsNoValue(m.replace(e.command))) {
 		return line
 	}
 	f.inQuotes = togglesQuote && opensQuote.MatchString(withoutEscapes)
-	return strings.ReplaceAll(e.visible, "'", "") + mask
+	return e.masked()
 }
 
 // beginsWithPrompt reports whether a line has a prompt that was printed before. bash repeats its first character in a sourced file.
@@ -146,19 +142,22 @@ func (e echoedCommand) isEmpty() bool {
 	return e.command != "" && leadingAssignment.FindString(e.command) == e.command && !strings.Contains(e.command, "'")
 }
 
+// masked returns the line without its values.
+func (e echoedCommand) masked() string {
+	return strings.ReplaceAll(e.visible, "'", "") + mask
+}
+
 // mayContinue reports whether the next line may be an unquoted part of the command's last value.
 func (e echoedCommand) mayContinue(isBash bool) bool {
 	switch {
-	case looksComplete.MatchString(e.command):
+	case isCompleteTest.MatchString(e.command):
 		return false
 	case strings.HasPrefix(e.command, "[["):
 		return true
-	case isBash, beginsWithQuote.MatchString(e.command), e.runsProgram:
+	case isBash, strings.HasPrefix(e.command, "'['"), e.runsProgram:
 		return false
-	case e.isEmpty(), e.isAssignedAlone, declaration.MatchString(e.command):
-		return true
 	}
-	return hasValues.MatchString(e.command) && !runsPath.MatchString(e.command) && !showsNoValue(e.command)
+	return hasValues.MatchString(e.command) || declaration.MatchString(e.command)
 }
 
 // showsNoValue reports whether an echoed command is understood, and has nothing to mask, as `dd if=a` or `ETCDCTL_API=3 etcdctl`.

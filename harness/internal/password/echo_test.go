@@ -29,11 +29,11 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"++ A='one\n+ two\nthree'\n+ ls":                           "++ A=***\n***\n***\n+ ls",
 		"+ A=can't open 'a'\n+ ls":                                 "+ A=***\n+ ls",
 		"+ A=":                                                     "+ A=",
-		"+ local a=one\ntwo\n+ ls":                                 "+ local a=one\n***\n+ ls",
-		"+ local tries=3":                                          "+ local tries=3",
+		"+ local a=one\ntwo\n+ ls":                                 "+ local a=***\n***\n+ ls",
 		"+ dd if=a.db of=b.db":                                     "+ dd if=a.db of=b.db",
 		"+ upload --to=/srv":                                       "+ upload --to=/srv",
-		"+ ETCDCTL_API=3 etcdctl get a":                            "+ ETCDCTL_API=3 etcdctl get a",
+		"+ TOKEN=one two":                                          "+ TOKEN=***",
+		"+ A=one cat two":                                          "+ A=***",
 	} {
 		if got := new(Masker).Text(output); got != want || new(Masker).Text(got) != got {
 			t.Errorf("%q: got %q, want %q", output, got, want)
@@ -50,9 +50,9 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 	}
 }
 
-func TestAValueWithEscapesDoesNotHideTheNextLine(t *testing.T) {
-	got := new(Masker).Text(`+ msg=$'\E[31mCan\'t connect '` + "\nerror: no route to host\n")
-	if want := "+ msg=" + mask + "\nerror: no route to host\n"; got != want {
+func TestAValueWithEscapesDoesNotHideTheNextCommand(t *testing.T) {
+	got := new(Masker).Text(`+ msg=$'\E[31mCan\'t connect '` + "\n+ ssh node1\nerror: no route to host\n")
+	if want := "+ msg=" + mask + "\n+ ssh node1\nerror: no route to host\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -33,9 +33,11 @@ func TestCommandsAreMaskedByTheRulesOfTheImport(t *testing.T) {
 	} {
 		marked = madeUp.Replace(marked)
 		text, want := unmark.Replace(marked), markedSecret.ReplaceAllString(marked, mask)
-		for name, got := range map[string]string{
-			"command": Mask(text), "arguments": strings.Join(MaskArgs(strings.Fields(text)), " "), "trace": new(Masker).Text("+ " + text)[2:],
-		} {
+		forms := map[string]string{"command": Mask(text), "arguments": strings.Join(MaskArgs(strings.Fields(text)), " ")}
+		if !strings.Contains(strings.Fields(text)[0], "=") { // see TestSetXShowsNoAssignedValue
+			forms["trace"] = new(Masker).Text("+ " + text)[2:]
+		}
+		for name, got := range forms {
 			if got != want {
 				t.Errorf("as %s: got %q, want %q", name, got, want)
 			}

@@ -46,6 +46,8 @@ test "$LINES"
 test "$EXPORTED" != none
 test -n "$PLAIN"
 [ -z "${BASH_VERSION-}" ] || { [[ -n $PLAIN ]] && [[ $LINES != none ]]; }
+FIRST=one SECOND='marble one
+marble'
 DIR=/srv/backups
 `
 	for _, shell := range []string{"bash", "sh"} {
@@ -78,9 +80,20 @@ DIR=/srv/backups
 
 // A file may be rendered from a template, or fetched from a secret store, so the drill has never read it.
 func TestSetXShowsNoValueOfAFileThatIsCreatedOnTheHost(t *testing.T) {
-	const settings = `# *** settings ***
-CONFIG='kind: marble
+	const settings = `set +a
+# *** settings ***
+CONFIG='marble: [ 1 ]
 marble: two'
+NUMBERED='1
+marble'
+BANNER='*** notice ***
+marble'
+WORDS="'marble'
+marble"
+BEFORE_PROGRAM='marble cat
+marble'
+BEFORE_PATH='marble /etc/ca.pem
+marble'
 DB_PASSWORD='first-line
 marble'
 AFTER_BREAK='
@@ -152,6 +165,7 @@ KEY=$KEY upload
 PROFILE=backup "$AWS" s3 ls
 STAMP=$STAMP "$BIN/send"
 run() { REGION=north "$@"; }
+ssh node1 sh -xc 'API=3 TO="$HOST" etcdctl get a; LC_ALL=C ./send'
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -167,19 +181,16 @@ level=info msg=begun
 			"++ date\n+ STAMP=today\nError: no answer":           "++ date\n+ STAMP=***\nError: no answer",
 			"++ cat key\n+ KEY=\nError: no answer":               "",
 			"++ KEY=one\nError: no answer":                       "++ KEY=***\nError: no answer",
-			"+ KEY='one two'\nError: no answer":                  "+ KEY=***\nError: no answer",
 			"+ KEY=one upload\nError: no answer":                 "+ KEY=***\nError: no answer",
-			"+ API=3 etcdctl get a\nError: no answer":            "",
+			"+ API=3 TO=b etcdctl get a\nError: no answer":       "",
 			"+ LC_ALL=C ./send\nError: no answer":                "+ LC_ALL=***\nError: no answer",
 			"+ PROFILE=backup aws s3 ls\nError: no answer":       "+ PROFILE=***\nError: no answer",
 			"+ restic backup --tag app=etcd\nError: no answer":   "+ restic backup --tag app=***\nError: no answer",
 			"+ STAMP=today /opt/send\nError: no answer":          "+ STAMP=***\nError: no answer",
-			"+ local status=1\nError: no answer":                 "",
 			"+ REGION=north send\nError: no answer":              "+ REGION=***\nError: no answer",
-			"+ eval send now\nError: no answer":                  "+ eval ***\nError: no answer",
-			"+ status=1\nError: no answer":                       "+ status=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
+			"+ '[' -z node1 ']'\nError: no answer":               "+ [ ***\nError: no answer",
 			"+ test 0 -gt 1024\nError: no answer":                "+ test ***\nError: no answer",
 
 			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":   "",
