@@ -10,43 +10,37 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// maxQuoting is the most levels of quotes in which commands are found, as in `ssh m1 "sh -c 'command'"`.
+const maxQuoting = 2
+
 var (
-	// literalForProgram captures `NAME=VALUE` and its name before a program. It also matches within quotes, as in a command for ssh.
-	literalForProgram = lazyregexp.New(`\b((\w+)=[\w./:,-]+) +(?:\w+=(?:"\$\w+"|[^\s'"]*) +)*[\w./$"@{}-]+(?:[\s'";]|$)`)
 	// runsPath matches variables before the path of a program.
 	runsPath = lazyregexp.New(`^(?:\w+=\S* )+\.{0,2}/`)
+	// unescaper removes the escapes of double quotes and of a here-document.
+	unescaper = strings.NewReplacer(`\"`, `"`, `\$`, `$`, `\\`, `\`)
 )
 
 // assignmentForms records how the user's files assign each variable. dash echoes `A='one two'` and `A=one two` alike, so only the
 // files tell a value with a blank from a program that gets a variable.
 type assignmentForms struct {
-	mayHaveBlank map[string]bool            // by variable
-	words        map[string]map[string]bool // literal words of commands, or "", by the first variable that is assigned for the command
+	mayHaveBlank map[string]bool // by variable
+	// words has the words that identify a command, by the first variable that is assigned for it: a literal `NAME=VALUE`, and the
+	// first literal argument. The latter is "" if all arguments are expanded.
+	words map[string]map[string]bool
 }
 
 // learn finds the assignments in the text of a file.
 func (a *assignmentForms) learn(text string) {
-	if !strings.Contains(text, "=") {
-		return
-	}
-	tree, err := shellscan.Parse("", text)
-	if err != nil { // no shell can source it
+	tree, ok := parseIfAssigns(text)
+	if !ok {
 		return
 	}
 	if a.mayHaveBlank == nil {
 		*a = assignmentForms{mayHaveBlank: map[string]bool{}, words: map[string]map[string]bool{}}
 	}
 
-	for _, match := range literalForProgram.FindAllStringSubmatch(text, -1) {
-		a.addWord(match[2], match[1])
-	}
 	syntax.Walk(tree, func(node syntax.Node) bool {
-		call, ok := node.(*syntax.CallExpr)
-		switch {
-		case !ok || len(call.Assigns) == 0:
-		case len(call.Args) > 0:
-			a.addWord(call.Assigns[0].Name.Value, firstLiteral(call.Args))
-		default:
+		if call, ok := node.(*syntax.CallExpr); ok && len(call.Args) == 0 {
 			for _, assignment := range call.Assigns {
 				if assignment.Value != nil && hasBlankOrExpansion(assignment.Value) {
 					a.mayHaveBlank[assignment.Name.Value] = true
@@ -55,13 +49,62 @@ func (a *assignmentForms) learn(text string) {
 		}
 		return true
 	})
+	a.learnCommands(text, tree, 0)
 }
 
-func (a *assignmentForms) addWord(variable, word string) {
+// parseIfAssigns parses a script, unless it cannot assign a variable.
+func parseIfAssigns(text string) (*syntax.File, bool) {
+	if !strings.Contains(text, "=") {
+		return nil, false
+	}
+	tree, err := shellscan.Parse("", text)
+	return tree, err == nil
+}
+
+// learnCommands finds the commands that get a variable, also in quotes and here-documents, which another shell may run.
+func (a *assignmentForms) learnCommands(text string, tree *syntax.File, quoting int) {
+	syntax.Walk(tree, func(node syntax.Node) bool {
+		if call, ok := node.(*syntax.CallExpr); ok && len(call.Assigns) > 0 && len(call.Args) > 0 {
+			a.addCommand(call)
+		}
+		if quoting == maxQuoting {
+			return true
+		}
+		inner := quotedText(text, node)
+		innerTree, isScript := parseIfAssigns(inner)
+		if isScript {
+			a.learnCommands(inner, innerTree, quoting+1)
+		}
+		return inner == ""
+	})
+}
+
+// quotedText returns the text within quotes or in a here-document, and "" for any other node.
+func quotedText(script string, node syntax.Node) string {
+	switch n := node.(type) {
+	case *syntax.SglQuoted:
+		return n.Value
+	case *syntax.DblQuoted:
+		return unescaper.Replace(script[n.Left.Offset()+1 : n.Right.Offset()])
+	case *syntax.Redirect:
+		if n.Hdoc != nil {
+			return unescaper.Replace(script[n.Hdoc.Pos().Offset():n.Hdoc.End().Offset()])
+		}
+	}
+	return ""
+}
+
+func (a *assignmentForms) addCommand(call *syntax.CallExpr) {
+	first := call.Assigns[0]
+	variable := first.Name.Value
 	if a.words[variable] == nil {
 		a.words[variable] = map[string]bool{}
 	}
-	a.words[variable][word] = true
+	a.words[variable][firstLiteral(call.Args)] = true
+	if first.Value != nil && first.Value.Lit() != "" {
+		a.words[variable][variable+"="+first.Value.Lit()] = true
+		a.words[variable][variable+"="+mask] = true // in an output that is masked again
+	}
 }
 
 func firstLiteral(words []*syntax.Word) string {
@@ -92,5 +135,5 @@ func hasBlankOrExpansion(value *syntax.Word) (found bool) {
 func (a *assignmentForms) runsProgram(variable, command string) bool {
 	known := a.words[variable]
 	hasKnownWord := slices.ContainsFunc(strings.Fields(command), func(word string) bool { return known[word] })
-	return hasKnownWord || (len(known) > 0 && runsPath.MatchString(command))
+	return hasKnownWord || (known[""] && runsPath.MatchString(command))
 }

@@ -41,9 +41,9 @@ const maxValueLines = 1000
 // echoFilter masks the values that `set -x` prints in assignments and tests, because the output does not show whether they come
 // from a sourced file.
 //
-// dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, whatever its first line looks
-// like, so they are masked up to the next prompt. Other output seldom comes in between, because the shell echoes the next command
-// before it runs it. But dash echoes `NAME=VALUE program` on one line. That counts as a value unless the user's files have it.
+// dash prints a value without quotes, and so does bash in [[ ]]. Any such value may have more lines, so they are masked up to
+// the next prompt. Other output seldom comes in between, because the shell echoes the next command before it runs it. But dash
+// echoes `NAME=VALUE program` on one line. That counts as a value unless the user's files have such a command.
 type echoFilter struct {
 	inQuotes  bool   // a quoted value has begun on an earlier line
 	linesLeft int    // an unquoted value may continue for so many lines
@@ -88,7 +88,8 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return line
 	}
 
-	isMasked := plain == e.masked() // an output is masked again when the drill ends
+	// An output is masked again when the drill ends. A value whose first line is the mask itself cannot be told from that.
+	isMasked := plain == e.masked()
 	if (hasPrompt || e.isAssignedAlone) && !isMasked && e.mayContinue(isBash) {
 		f.linesLeft = maxValueLines
 	}

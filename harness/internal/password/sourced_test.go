@@ -32,6 +32,8 @@ QUOTED="{
   \"marble\": \"$PLAIN\"
 marble's"
 COPY=$LINES
+# OPTIONS=none disables TLS
+usage() { echo "OPTIONS=none disables TLS"; }
 OPTIONS="--cacert /etc/ca.pem
 marble"
 SECOND_LINE="x
@@ -166,6 +168,11 @@ PROFILE=backup "$AWS" s3 ls
 STAMP=$STAMP "$BIN/send"
 run() { REGION=north "$@"; }
 ssh node1 sh -xc 'API=3 TO="$HOST" etcdctl get a; LC_ALL=C ./send'
+ssh node1 "sh -xc 'CLIENT_PASSWORD=Sesame-22 etcdctl get a'"
+ssh node1 sh -x <<EOF
+ENDPOINTS=$HOST etcdctl get a
+EOF
+ctl() { VERSION=3 "${ETCDCTL:-etcdctl}" "$@"; }
 level=info msg=begun
 `
 	for _, prompt := range []string{
@@ -177,21 +184,24 @@ level=info msg=begun
 		m.LearnFile("settings", settings)
 		m.LearnScript(prompt, nil)
 		for output, want := range map[string]string{
-			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1": "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
-			"++ date\n+ STAMP=today\nError: no answer":           "++ date\n+ STAMP=***\nError: no answer",
-			"++ cat key\n+ KEY=\nError: no answer":               "",
-			"++ KEY=one\nError: no answer":                       "++ KEY=***\nError: no answer",
-			"+ KEY=one upload\nError: no answer":                 "+ KEY=***\nError: no answer",
-			"+ API=3 TO=b etcdctl get a\nError: no answer":       "",
-			"+ LC_ALL=C ./send\nError: no answer":                "+ LC_ALL=***\nError: no answer",
-			"+ PROFILE=backup aws s3 ls\nError: no answer":       "+ PROFILE=***\nError: no answer",
-			"+ restic backup --tag app=etcd\nError: no answer":   "+ restic backup --tag app=***\nError: no answer",
-			"+ STAMP=today /opt/send\nError: no answer":          "+ STAMP=***\nError: no answer",
-			"+ REGION=north send\nError: no answer":              "+ REGION=***\nError: no answer",
-			"+ KEY=one\njob: 3: DEST: parameter not set":         "+ KEY=***\njob: 3: DEST: parameter not set",
-			"+ [ -z node1 ]\nError: no answer":                   "+ [ ***\nError: no answer",
-			"+ '[' -z node1 ']'\nError: no answer":               "+ [ ***\nError: no answer",
-			"+ test 0 -gt 1024\nError: no answer":                "+ test ***\nError: no answer",
+			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1":    "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
+			"++ date\n+ STAMP=today\nError: no answer":              "++ date\n+ STAMP=***\nError: no answer",
+			"++ cat key\n+ KEY=\nError: no answer":                  "",
+			"++ KEY=one\nError: no answer":                          "++ KEY=***\nError: no answer",
+			"+ KEY=one upload\nError: no answer":                    "+ KEY=***\nError: no answer",
+			"+ API=3 TO=b etcdctl get a\nError: no answer":          "",
+			"+ LC_ALL=C ./send\nError: no answer":                   "+ LC_ALL=***\nError: no answer",
+			"+ PROFILE=backup aws s3 ls\nError: no answer":          "+ PROFILE=***\nError: no answer",
+			"+ restic backup --tag app=etcd\nError: no answer":      "+ restic backup --tag app=***\nError: no answer",
+			"+ STAMP=today /opt/send\nError: no answer":             "+ STAMP=***\nError: no answer",
+			"+ ENDPOINTS=b etcdctl get a\nError: no answer":         "",
+			"+ VERSION=3 etcdctl get a\nError: no answer":           "",
+			"+ CLIENT_PASSWORD=Sesame-22 etcdctl\nError: no answer": "+ CLIENT_PASSWORD=*** etcdctl\nError: no answer",
+			"+ REGION=north send\nError: no answer":                 "+ REGION=***\nError: no answer",
+			"+ KEY=one\njob: 3: DEST: parameter not set":            "+ KEY=***\njob: 3: DEST: parameter not set",
+			"+ [ -z node1 ]\nError: no answer":                      "+ [ ***\nError: no answer",
+			"+ '[' -z node1 ']'\nError: no answer":                  "+ [ ***\nError: no answer",
+			"+ test 0 -gt 1024\nError: no answer":                   "+ test ***\nError: no answer",
 
 			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":   "",
 			"job:12: '[' -f /srv/a.db ']'":                        "",
@@ -205,8 +215,9 @@ level=info msg=begun
 			`level=fatal msg="no space left on device"`:           "",
 			"Main process exited, code=exited, status=1/FAILURE":  "",
 		} {
-			if want = cmp.Or(want, output); m.Text(output) != want {
-				t.Errorf("%s: got %q, want %q", prompt, m.Text(output), want)
+			want = cmp.Or(want, output)
+			if once := m.Text(output); once != want || m.Text(once) != want {
+				t.Errorf("%s: got %q and then %q, want %q", prompt, once, m.Text(once), want)
 			}
 		}
 	}
