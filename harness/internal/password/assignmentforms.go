@@ -25,7 +25,7 @@ var (
 type assignmentForms struct {
 	mayHaveBlank map[string]bool // by variable
 	// words has the words that identify a command, by the first variable that is assigned for it: a literal `NAME=VALUE`, and the
-	// first literal argument. The latter is "" if all arguments are expanded.
+	// first literal argument. The latter is "" if all arguments are expanded or quoted.
 	words map[string]map[string]bool
 }
 
@@ -61,18 +61,23 @@ func parseIfAssigns(text string) (*syntax.File, bool) {
 	return tree, err == nil
 }
 
-// learnCommands finds the commands that get a variable, also in quotes and here-documents, which another shell may run.
+// learnCommands finds the commands that get a variable. Another shell may run the text in quotes or in a here-document. That may
+// also be a message, so there only a known program counts.
 func (a *assignmentForms) learnCommands(text string, tree *syntax.File, quoting int) {
 	syntax.Walk(tree, func(node syntax.Node) bool {
-		if call, ok := node.(*syntax.CallExpr); ok && len(call.Assigns) > 0 && len(call.Args) > 0 {
+		call, ok := node.(*syntax.CallExpr)
+		if ok && len(call.Assigns) > 0 && len(call.Args) > 0 && (quoting == 0 || callsKnownProgram(call)) {
 			a.addCommand(call)
 		}
-		if quoting == maxQuoting {
-			return true
-		}
+		return true
+	})
+	if quoting == maxQuoting {
+		return
+	}
+
+	syntax.Walk(tree, func(node syntax.Node) bool {
 		inner := quotedText(text, node)
-		innerTree, isScript := parseIfAssigns(inner)
-		if isScript {
+		if innerTree, ok := parseIfAssigns(inner); ok {
 			a.learnCommands(inner, innerTree, quoting+1)
 		}
 		return inner == ""

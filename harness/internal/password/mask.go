@@ -42,6 +42,7 @@ type Masker struct {
 func (m *Masker) Learn(script string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.forms.learn(script)
 	m.learn(script)
 }
 

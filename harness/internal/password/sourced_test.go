@@ -33,7 +33,7 @@ QUOTED="{
 marble's"
 COPY=$LINES
 # OPTIONS=none disables TLS
-usage() { echo "OPTIONS=none disables TLS"; }
+usage() { echo "OPTIONS=--cacert FILE sets the CA"; }
 OPTIONS="--cacert /etc/ca.pem
 marble"
 SECOND_LINE="x
@@ -167,7 +167,8 @@ KEY=$KEY upload
 PROFILE=backup "$AWS" s3 ls
 STAMP=$STAMP "$BIN/send"
 run() { REGION=north "$@"; }
-ssh node1 sh -xc 'API=3 TO="$HOST" etcdctl get a; LC_ALL=C ./send'
+LC_ALL=C ./send
+echo "Revision (before): $(API=3 TO="$HOST" etcdctl get a)"
 ssh node1 "sh -xc 'CLIENT_PASSWORD=Sesame-22 etcdctl get a'"
 ssh node1 sh -x <<EOF
 ENDPOINTS=$HOST etcdctl get a
@@ -183,6 +184,7 @@ level=info msg=begun
 		m := new(Masker)
 		m.LearnFile("settings", settings)
 		m.LearnScript(prompt, nil)
+		m.Learn("OWNER=job etcdctl get a")
 		for output, want := range map[string]string{
 			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1":    "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
 			"++ date\n+ STAMP=today\nError: no answer":              "++ date\n+ STAMP=***\nError: no answer",
@@ -197,6 +199,7 @@ level=info msg=begun
 			"+ ENDPOINTS=b etcdctl get a\nError: no answer":         "",
 			"+ VERSION=3 etcdctl get a\nError: no answer":           "",
 			"+ CLIENT_PASSWORD=Sesame-22 etcdctl\nError: no answer": "+ CLIENT_PASSWORD=*** etcdctl\nError: no answer",
+			"+ OWNER=job etcdctl get a\nError: no answer":           "",
 			"+ REGION=north send\nError: no answer":                 "+ REGION=***\nError: no answer",
 			"+ KEY=one\njob: 3: DEST: parameter not set":            "+ KEY=***\njob: 3: DEST: parameter not set",
 			"+ [ -z node1 ]\nError: no answer":                      "+ [ ***\nError: no answer",
