@@ -33,14 +33,18 @@ func TestCommandsAreMaskedByTheRulesOfTheImport(t *testing.T) {
 	} {
 		marked = madeUp.Replace(marked)
 		text, want := unmark.Replace(marked), markedSecret.ReplaceAllString(marked, mask)
-		forms := map[string]string{"command": Mask(text), "arguments": strings.Join(MaskArgs(strings.Fields(text)), " ")}
-		if !strings.Contains(strings.Fields(text)[0], "=") { // see TestSetXShowsNoAssignedValue
-			forms["trace"] = new(Masker).Text("+ " + text)[2:]
-		}
-		for name, got := range forms {
+		for name, got := range map[string]string{"command": Mask(text), "arguments": strings.Join(MaskArgs(strings.Fields(text)), " ")} {
 			if got != want {
 				t.Errorf("as %s: got %q, want %q", name, got, want)
 			}
+		}
+
+		// In a trace, the rest of the line may belong to the value of a leading assignment.
+		if variable, _, assigns := strings.Cut(strings.Fields(text)[0], "="); assigns {
+			want = variable + "=" + mask
+		}
+		if got := new(Masker).Text("+ " + text)[2:]; got != want {
+			t.Errorf("as trace: got %q, want %q", got, want)
 		}
 	}
 }
