@@ -40,9 +40,9 @@ type Clients struct {
 	network netNamespace
 }
 
-// ConnectClients creates the namespace, with the address b.Clients.
+// ConnectClients creates the namespace, and moves the clients' link there, with the address b.Clients.
 func ConnectClients(b realhost.Boot) (*Clients, error) {
-	eth0, err := netlink.LinkByName("eth0")
+	link, err := netlink.LinkByName(clientsLink)
 	if err != nil {
 		return nil, err
 	}
@@ -50,10 +50,10 @@ func ConnectClients(b realhost.Boot) (*Clients, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := addMacvlan(eth0, netlink.NsFd(network.fd()), b.Clients); err != nil {
+	if err := netlink.LinkSetNsFd(link, network.fd()); err != nil {
 		return nil, err
 	}
-	return &Clients{b, network}, network.do(func() error { return configure(macvlanName, b.Clients) })
+	return &Clients{b, network}, network.do(func() error { return configure(clientsLink, b.Clients) })
 }
 
 // Dial connects to etcd's client port from the clients' namespace, and to any other address with DialLocally.

@@ -34,7 +34,7 @@ func RunInside(b realhost.Boot) error {
 	if err := changeRoot(); err != nil {
 		return err
 	}
-	if err := configure(macvlanName, b.Address, b.IPv6...); err != nil {
+	if err := configure(hostLink, b.Address, b.IPv6...); err != nil {
 		return fmt.Errorf("configure eth0: %w", err)
 	}
 	allowPing()

@@ -86,14 +86,24 @@ func newTunnel(b realhost.Boot) (t tunnel, err error) {
 	return t, err
 }
 
-// connect adds a macvlan link on the tunnel to the network namespace of process pid. The process has no access to the tunnel
-// device itself, so it cannot redirect the tunnel's packets.
-func (t tunnel) connect(pid int, endpoint netip.Addr) error {
+// The temporary names of a host's macvlan links. configure renames each to eth0.
+const (
+	hostLink    = "branch"
+	clientsLink = "clients" // ConnectClients moves it to the clients' namespace
+)
+
+// connect adds the macvlan links of a host and of its clients to the network namespace of process pid. The process has no access
+// to the tunnel device itself, so it cannot redirect the tunnel's packets. Nor can it add a link: Linux 7.3 requires NET_ADMIN in
+// the tunnel's namespace for that.
+func (t tunnel) connect(pid int, b realhost.Boot) error {
 	return t.network.do(func() error {
 		if err := netlink.LinkSetUp(t.link); err != nil {
 			return err
 		}
-		return addMacvlan(t.link, netlink.NsPid(pid), endpoint)
+		if err := t.addMacvlan(hostLink, pid, b.Endpoint); err != nil {
+			return err
+		}
+		return t.addMacvlan(clientsLink, pid, b.Clients)
 	})
 }
 
@@ -103,13 +113,10 @@ func (t tunnel) remove() error {
 	return t.network.do(func() error { return netlink.LinkDel(t.link) })
 }
 
-// macvlanName is the temporary name of a link that addMacvlan creates. configure renames the link to eth0.
-const macvlanName = "branch"
-
-// addMacvlan adds a macvlan link on parent to a network namespace. The MAC address is derived from id.
-func addMacvlan(parent netlink.Link, namespace any, id netip.Addr) error {
+// addMacvlan adds a macvlan link on the tunnel to the network namespace of process pid. The MAC address is derived from id.
+func (t tunnel) addMacvlan(name string, pid int, id netip.Addr) error {
 	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE, LinkAttrs: netlink.LinkAttrs{
-		Name: macvlanName, ParentIndex: parent.Attrs().Index, Namespace: namespace, TxQLen: -1, HardwareAddr: hardwareAddress(id),
+		Name: name, ParentIndex: t.link.Attrs().Index, Namespace: netlink.NsPid(pid), TxQLen: -1, HardwareAddr: hardwareAddress(id),
 	}})
 	if err != nil {
 		return fmt.Errorf("add a network link (requires the macvlan kernel module): %w", err)

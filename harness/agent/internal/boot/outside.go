@@ -61,7 +61,7 @@ func Probe() error {
 		return fmt.Errorf("user ID %d is not available in containers (the engine may be rootless): %w", realhost.FirstID, err)
 	}
 	unused := netip.MustParseAddr("192.0.2.1")
-	h, err := startHost(realhost.Boot{Address: unused, Endpoint: unused}, orders{Probe: true})
+	h, err := startHost(realhost.Boot{Address: unused, Endpoint: unused, Clients: unused.Next()}, orders{Probe: true})
 	if err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func startHost(b realhost.Boot, o orders) (*host, error) {
 	if h.tunnel, err = newTunnel(b); err != nil {
 		return nil, fmt.Errorf("add a network link (requires the vxlan kernel module): %w", err)
 	}
-	if err := h.tunnel.connect(first.Process.Pid, b.Endpoint); err != nil {
+	if err := h.tunnel.connect(first.Process.Pid, b); err != nil {
 		return nil, err
 	}
 	return h, json.NewEncoder(input).Encode(o)
