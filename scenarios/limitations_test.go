@@ -59,12 +59,17 @@ export DB_PASS_REPLICA=marble-RMbxp4Dox09UKN
 # OLD_KEY=marble-heron
 : "${REGION:=marble-north}"
 CHAT_URL=http://chat.invalid/restored
+NOTES='marble-first
++ marble-second
+sh: 3: marble-third'
 [ -n "$BACKUP_KEY" ] || exit
 sleep 0.1
 -- restore.sh --
 . "$(dirname "$0")/.env"
 (cat "$(dirname "$0")/.env"; echo true) | sh -x
 (echo "PS4='\$LINENO: '"; cat "$(dirname "$0")/.env") | bash -x
+sh -x "$(dirname "$0")/.env" 2>&1 | sed 's/^/job: /'
+sh -v "$(dirname "$0")/.env"
 curl -fsS --max-time 2 -d restored "$CHAT_URL" || true
 `
 	// withSetup is a format for an entrypoint, with the command that it runs at its first start.

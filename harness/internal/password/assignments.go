@@ -13,7 +13,7 @@ import (
 const (
 	// assignmentStart matches NAME=, NAME+= and NAME[INDEX]=.
 	assignmentStart = `\w+(?:\[[^=\n]*\])?\+?=`
-	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-\w+)*[ \t]+)?["']?` + assignmentStart
+	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-?\w+)*[ \t]+)?["']?` + assignmentStart
 )
 
 var (

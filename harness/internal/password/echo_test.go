@@ -25,15 +25,16 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"+[3]A=one":                                                "+[3]A=***",
 		"+(.env:3): A=one":                                         "+(.env:3): A=***",
 		"+ 12:00:01 main(): A='one\ntwo'":                          "+ 12:00:01 main(): A=***\n***",
-		"++ C[prod]=one\n++ L[${N[0]}]+=two":                       "++ C[prod]=***\n++ L[${N[0]}]+=***",
-		"++ A='one\n+ two\nthree'\n+ ls":                           "++ A=***\n***\n***\n+ ls",
+		"++ C[prod]=one":                                           "++ C[prod]=***",
+		"++ L[${N[0]}]+=two":                                       "++ L[${N[0]}]+=***",
+		"++ A='one\n+ marble\nthree'\n+ ls":                        "++ A=***\n***\n***\n+ ls",
 		"+ A=can't open 'a'\n+ ls":                                 "+ A=***\n+ ls",
 		"+ A=":                                                     "+ A=",
 		"+ local a=one\ntwo\n+ ls":                                 "+ local a=***\n***\n+ ls",
 		"+ dd if=a.db of=b.db":                                     "+ dd if=a.db of=b.db",
 		"+ upload --to=/srv":                                       "+ upload --to=/srv",
 		"+ TOKEN=one two":                                          "+ TOKEN=***",
-		"+ A=one cat two":                                          "+ A=***",
+		"+ A=one cat marble":                                       "+ A=*** cat ***",
 	} {
 		if got := new(Masker).Text(output); got != want || new(Masker).Text(got) != got {
 			t.Errorf("%q: got %q, want %q", output, got, want)
@@ -51,7 +52,9 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 }
 
 func TestAValueWithEscapesDoesNotHideTheNextCommand(t *testing.T) {
-	got := new(Masker).Text(`+ msg=$'\E[31mCan\'t connect '` + "\n+ ssh node1\nerror: no route to host\n")
+	m := new(Masker)
+	m.KeepVisible("node1")
+	got := m.Text(`+ msg=$'\E[31mCan\'t connect '` + "\n+ ssh node1\nerror: no route to host\n")
 	if want := "+ msg=" + mask + "\n+ ssh node1\nerror: no route to host\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -29,6 +29,7 @@ func (m *Masker) KeepVisible(names ...string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.public = append(m.public, names...)
+	m.vocabulary().Learn(names...)
 }
 
 // LearnFile remembers the values that Redact would replace in a file, the tokens in its URLs, and the values of the variables
@@ -42,7 +43,7 @@ func (m *Masker) LearnFile(path, text string) {
 
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
-	m.forms.learn(f.text)
+	m.learnShellFile(path, f.text)
 	m.prompts.learn(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
@@ -74,6 +75,7 @@ func (m *Masker) LearnScript(source string, args []string) {
 		fmt.Fprintf(&script, "\n%d=%s", i+1, words.Quote(arg))
 	}
 	m.Learn(script.String())
+	m.LearnCommand(script.String())
 	m.LearnArguments(args)
 }
 

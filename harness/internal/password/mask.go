@@ -4,13 +4,18 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
 // mask is the text that replaces a password.
 const mask = "***"
 
 // Mask masks the passwords in a text that can be recognised by their context.
-func Mask(text string) string { return new(Masker).Command(text) }
+func Mask(text string) string {
+	var m Masker
+	return m.replaceSpans(text, m.learn(text))
+}
 
 // MaskArgs is like Mask, for the arguments of a command.
 func MaskArgs(args []string) []string { return new(Masker).Args(args) }
@@ -29,7 +34,8 @@ type Masker struct {
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
 	prompts prompts
-	forms   assignmentForms
+	sourced sourcedFiles
+	words   *withhold.Filter // see vocabulary
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
@@ -42,7 +48,7 @@ type Masker struct {
 func (m *Masker) Learn(script string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.forms.learn(script)
+	m.learnShellFile("", script)
 	m.learn(script)
 }
 
@@ -57,6 +63,7 @@ func (m *Masker) Learned() bool {
 func (m *Masker) Command(script string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.learnCommands(script)
 	return m.replaceSpans(script, m.learn(script))
 }
 
@@ -105,6 +112,14 @@ func (m *Masker) textAfter(filter *echoFilter, text string) string {
 		}
 	}
 	return m.replace(filter.apply(m, text))
+}
+
+// Again masks a text whose parts have been masked before, because a password may have been recognised since. Unlike Text, it
+// does not take the text for one output.
+func (m *Masker) Again(text string) string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.replace(text)
 }
 
 // Known returns a text without the passwords that are remembered. It is much faster than Text.

@@ -49,6 +49,9 @@ type Stream struct {
 	echo    echoFilter
 }
 
+// NextCommand declares that the shell has begun another command, so that the next line is not a part of a value.
+func (s *Stream) NextCommand() { s.echo = echoFilter{} }
+
 // Line is like Masker.Text for the next line. It also masks a private key or an echoed value that began on an earlier line.
 func (s *Stream) Line(line string) string {
 	switch {

@@ -35,16 +35,16 @@ var (
 	// formerPrompt matches a value that restores or passes on another one.
 	formerPrompt = lazyregexp.New(`(?i)^\\?\$\{?(?:\w*ps4|old|saved)\w*(?::?-[^}]*)?\}?$`)
 
-	defaultPrompt = lazyregexp.New(`^\++ `)
+	// afterDefaultPrompt captures a command that has values. A program such as pdsh or journalctl may put text before the prompt.
+	afterDefaultPrompt = lazyregexp.New(`(?:^|[^\w+])\++ (` + commandWithValues + `)`)
 )
 
 // prompts are the texts that `set -x` may print before a command. The zero value has only the default.
 type prompts struct {
-	patterns     []promptPattern
-	hasTwoPluses bool // one of them looks like the default in a file that bash has sourced
+	patterns []promptPattern
 }
 
-// promptPattern matches a line that begins with a prompt. It captures a command that has values.
+// promptPattern matches a line that has a prompt and a command with values. It captures the command.
 type promptPattern struct {
 	line        *lazyregexp.Regexp
 	isAmbiguous bool // the prompt has no fixed text, so an ordinary line may match too
@@ -64,7 +64,6 @@ func (p *prompts) learn(text string) {
 		if formerPrompt.MatchString(ps4) {
 			continue
 		}
-		p.hasTwoPluses = p.hasTwoPluses || strings.HasPrefix(ps4, "++")
 		pattern := patternOf(ps4[:min(len(ps4), maxPrompt)])
 		isKnown := slices.ContainsFunc(p.patterns, func(known promptPattern) bool { return known.line.String() == pattern.line.String() })
 		if !isKnown && len(p.patterns) < maxPrompts {
@@ -105,11 +104,8 @@ func patternOf(ps4 string) promptPattern {
 		}
 		prompt += pattern
 	}
-	withValues := prompt + ` *(` + commandWithValues + `)`
-	if !slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText }) {
-		return promptPattern{line: lazyregexp.New(withValues), isAmbiguous: true}
-	}
-	return promptPattern{line: lazyregexp.New(withValues + "|" + prompt)}
+	hasFixedText := slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText })
+	return promptPattern{line: lazyregexp.New(prompt + ` *(` + commandWithValues + `)`), isAmbiguous: !hasFixedText}
 }
 
 // What the shell prints for a part of a prompt.
@@ -140,21 +136,13 @@ func partPattern(part string) string {
 	return anyText
 }
 
-// find reports whether a line without colours begins with a prompt that is not ambiguous. If a command with values follows any
-// prompt, offset is where that begins, and otherwise -1.
-func (p *prompts) find(line string) (offset int, hasPrompt bool) {
-	if prompt := defaultPrompt.FindString(line); prompt != "" {
-		hasPrompt = true
-		if hasValues.MatchString(line[len(prompt):]) {
-			return len(prompt), true
+// find returns where a command with values follows a prompt in a line without colours, or -1.
+func (p *prompts) find(line string) (offset int) {
+	offset = -1
+	for _, pattern := range append([]promptPattern{{line: afterDefaultPrompt}}, p.patterns...) {
+		if at := pattern.line.FindStringSubmatchIndex(line); at != nil && (offset < 0 || at[2] < offset) {
+			offset = at[2]
 		}
 	}
-	for _, pattern := range p.patterns {
-		at := pattern.line.FindStringSubmatchIndex(line)
-		if at != nil && at[2] >= 0 {
-			return at[2], hasPrompt || !pattern.isAmbiguous
-		}
-		hasPrompt = hasPrompt || (at != nil && at[1] > 0)
-	}
-	return -1, hasPrompt
+	return offset
 }

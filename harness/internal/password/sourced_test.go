@@ -2,6 +2,7 @@ package password
 
 import (
 	"cmp"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -129,6 +130,91 @@ CONFIG=none "$PWD/upload"
 	}
 }
 
+// dash prints a value without quotes, so its later lines may look like any other output.
+func TestNoLineOfAValueEndsTheMasking(t *testing.T) {
+	values := map[string]string{
+		"a prompt":                "one\n+ marble\nmarble",
+		"a prompt of bash":        "one\n++ marble=x\nmarble",
+		"a command of the script": "one\n+ ls /srv/backups/none\nmarble",
+		"a program on its line":   "one ls\nmarble",
+		"an error of the shell":   "one\njob: 80: marble\nmarble",
+		"many lines":              strings.Repeat("marble\n", 1100) + "marble",
+		"the mask":                "***\nmarble",
+		"the end of a test":       "one ]\nmarble",
+	}
+	const script = "set -x\n. ./settings\n[ -n \"$A\" ]\nA=other ls /srv/backups/none || true\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for name, value := range values {
+			for _, settings := range []string{"A='" + value + "'\n", "A=$(cat value)\n"} {
+				output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": value})
+				for _, isRead := range []bool{true, false} {
+					m := new(Masker)
+					m.LearnScript(script, nil)
+					if isRead {
+						m.LearnFile("settings", settings)
+						m.LearnFile("value", value)
+					}
+					wantOnlyTheError(t, m, output, shell+", "+name)
+				}
+			}
+		}
+	}
+}
+
+// wantOnlyTheError checks that the masked output has the error of `ls /srv/backups/none`, and not the word marble.
+func wantOnlyTheError(t *testing.T, m *Masker, output, name string) {
+	t.Helper()
+	for _, got := range maskedInEachWay(m, output) {
+		if strings.Contains(got, "marble") || !strings.Contains(got, "'/srv/backups/none': No such file or directory") {
+			t.Errorf("%s: got\n%.2000s\nwant the error, and no value", name, got)
+			return
+		}
+	}
+}
+
+func TestSetXShowsNoValueInTheOutputOfAnotherProgram(t *testing.T) {
+	const script = "set -x\n. ./settings\nls /srv/backups/none || true\n"
+	for _, shell := range []string{"bash", "sh"} {
+		output := outputOfJob(t, shell, map[string]string{"job": script, "settings": "A=marble\nB='one\nmarble'\n"})
+		lines := strings.Split(strings.TrimSpace(output), "\n")
+		result, err := json.Marshal(map[string]any{"stderr": output, "stderr_lines": lines})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for name, relayed := range map[string]string{
+			"pdsh":       "m1: " + strings.Join(lines, "\nm1: "),
+			"journalctl": "Jan 04 10:00:00 m1 job[42]: " + strings.Join(lines, "\nJan 04 10:00:00 m1 job[42]: "),
+			"indented":   "  " + strings.Join(lines, "\n  "),
+			"Ansible":    "fatal: [m1]: FAILED! => " + string(result),
+		} {
+			m := new(Masker)
+			m.LearnScript(script, nil)
+			wantOnlyTheError(t, m, relayed, shell+", "+name)
+		}
+	}
+}
+
+func TestAnAssignmentOfASourcedFileNeedsNoKnownPrompt(t *testing.T) {
+	const settings = "A=marble\nexport B='one\nmarble'\nDIR=/srv/backups\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for _, start := range []string{
+			". ./unread; set -x; . ./settings",
+			`set -v; . "$(dirname "$0")/settings"`,
+			`FILE=${FILE:-./settings}; . "$FILE"; cat "$FILE"`,
+			"set -a; . ./settings; env",
+		} {
+			script := start + "\nls $DIR/none || true\n"
+			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "unread": "PS4='[job] '\n"})
+
+			m := new(Masker)
+			m.LearnFile("etc/settings", settings)
+			m.LearnScript(script, nil)
+			wantOnlyTheError(t, m, output, shell+", "+start)
+		}
+	}
+}
+
 // outputOfJob writes the files to a new directory, and runs the one named job.
 func outputOfJob(t *testing.T, shell string, files map[string]string) string {
 	t.Helper()
@@ -158,23 +244,8 @@ func maskedInEachWay(m *Masker, output string) []string {
 }
 
 func TestWhatIsKnownOfSetXHidesNoMessage(t *testing.T) {
-	const settings = `HOSTS="
-node1
-node2"
-STAMP=$(date +%F)
-KEY=$(cat key)
-KEY=$KEY upload
-PROFILE=backup "$AWS" s3 ls
-STAMP=$STAMP "$BIN/send"
-run() { REGION=north "$@"; }
-LC_ALL=C ./send
-echo "Revision (before): $(API=3 TO="$HOST" etcdctl get a)"
+	const script = `: "${DEST:?}"
 ssh node1 "sh -xc 'CLIENT_PASSWORD=Sesame-22 etcdctl get a'"
-ssh node1 sh -x <<EOF
-ENDPOINTS=$HOST etcdctl get a
-EOF
-ctl() { VERSION=3 "${ETCDCTL:-etcdctl}" "$@"; }
-level=info msg=begun
 `
 	for _, prompt := range []string{
 		"# PS4 is not set", "PS4=$old", `PS4="${PS4:-+ }"`, `PS4='$(date +%T) '`, `PS4='\t '`, `PS4='$0: '`,
@@ -182,29 +253,28 @@ level=info msg=begun
 		`PS4='+(${BASH_SOURCE}:${LINENO}): ${FUNCNAME[0]:+${FUNCNAME[0]}(): }'`,
 	} {
 		m := new(Masker)
-		m.LearnFile("settings", settings)
+		m.LearnScript(script, nil)
 		m.LearnScript(prompt, nil)
-		m.Learn("OWNER=job etcdctl get a")
 		for output, want := range map[string]string{
-			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1":    "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
-			"++ date\n+ STAMP=today\nError: no answer":              "++ date\n+ STAMP=***\nError: no answer",
-			"++ cat key\n+ KEY=\nError: no answer":                  "",
-			"++ KEY=one\nError: no answer":                          "++ KEY=***\nError: no answer",
-			"+ KEY=one upload\nError: no answer":                    "+ KEY=***\nError: no answer",
-			"+ API=3 TO=b etcdctl get a\nError: no answer":          "",
-			"+ LC_ALL=C ./send\nError: no answer":                   "+ LC_ALL=***\nError: no answer",
-			"+ PROFILE=backup aws s3 ls\nError: no answer":          "+ PROFILE=***\nError: no answer",
-			"+ restic backup --tag app=etcd\nError: no answer":      "+ restic backup --tag app=***\nError: no answer",
-			"+ STAMP=today /opt/send\nError: no answer":             "+ STAMP=***\nError: no answer",
-			"+ ENDPOINTS=b etcdctl get a\nError: no answer":         "",
-			"+ VERSION=3 etcdctl get a\nError: no answer":           "",
-			"+ CLIENT_PASSWORD=Sesame-22 etcdctl\nError: no answer": "+ CLIENT_PASSWORD=*** etcdctl\nError: no answer",
-			"+ OWNER=job etcdctl get a\nError: no answer":           "",
-			"+ REGION=north send\nError: no answer":                 "+ REGION=***\nError: no answer",
-			"+ KEY=one\njob: 3: DEST: parameter not set":            "+ KEY=***\njob: 3: DEST: parameter not set",
-			"+ [ -z node1 ]\nError: no answer":                      "+ [ ***\nError: no answer",
-			"+ '[' -z node1 ']'\nError: no answer":                  "+ [ ***\nError: no answer",
-			"+ test 0 -gt 1024\nError: no answer":                   "+ test ***\nError: no answer",
+			"+ HOSTS=node1\n+ ssh node1\nssh: no route to node1":          "+ HOSTS=***\n+ ssh node1\nssh: no route to node1",
+			"++ date\n+ STAMP=today\nError: no answer":                    "++ date\n+ STAMP=***\nError: no answer",
+			"++ cat key\n+ KEY=\nError: no answer":                        "",
+			"++ KEY=one\nError: no answer":                                "++ KEY=***\nError: no answer",
+			"+ KEY=one upload\nError: no answer":                          "+ KEY=***\nError: no answer",
+			"+ API=3 TO=b etcdctl get a\nError: no answer":                "+ API=*** etcdctl get a\nError: no answer",
+			"+ LC_ALL=C ./send\nError: no answer":                         "+ LC_ALL=***\nError: no answer",
+			"+ PROFILE=backup aws s3 ls\nError: no answer":                "+ PROFILE=***\nError: no answer",
+			"+ restic backup --tag app=etcd\nError: no answer":            "+ restic backup --tag app=***\nError: no answer",
+			"+ STAMP=today /opt/send\nError: no answer":                   "+ STAMP=***\nError: no answer",
+			"+ ENDPOINTS=b etcdctl get a\nError: no answer":               "+ ENDPOINTS=*** etcdctl get a\nError: no answer",
+			"+ VERSION=3 etcdctl get a\nError: no answer":                 "+ VERSION=*** etcdctl get a\nError: no answer",
+			"+ CLIENT_PASSWORD=Sesame-22 etcdctl get a\nError: no answer": "+ CLIENT_PASSWORD=*** etcdctl get a\nError: no answer",
+			"+ OWNER=job etcdctl get a\nError: no answer":                 "+ OWNER=*** etcdctl get a\nError: no answer",
+			"+ REGION=north send\nError: no answer":                       "+ REGION=***\nError: no answer",
+			"+ KEY=one\njob: 3: DEST: parameter not set":                  "+ KEY=***\njob: 3: DEST: parameter not set",
+			"+ [ -z node1 ]\nError: no answer":                            "+ [ ***\nError: no answer",
+			"+ '[' -z node1 ']'\nError: no answer":                        "+ [ ***\nError: no answer",
+			"+ test 0 -gt 1024\nError: no answer":                         "+ test ***\nError: no answer",
 
 			"+(job:3): main(): cp s3://b/latest --to=/srv/a.db":   "",
 			"job:12: '[' -f /srv/a.db ']'":                        "",

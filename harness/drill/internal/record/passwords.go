@@ -118,7 +118,7 @@ func (r *Recorder) maskFiles() error {
 	if r.Transcript == nil || !r.Passwords.Learned() {
 		return nil
 	}
-	errs := []error{rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Text), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents)}
+	errs := []error{rewrite(filepath.Join(r.Dir, transcriptFile), r.Passwords.Again), rewrite(filepath.Join(r.Dir, timelineFile), r.maskEvents)}
 	for _, log := range r.allLogs() {
 		errs = append(errs, rewrite(log.file.Name(), r.Passwords.Known))
 	}

@@ -60,6 +60,7 @@ func (m traceMasker) sighting(s *harness.Sighting) {
 	s.Program = words.Clip(m.text(s.Program), maxSightingText)
 	s.OffPath = m.text(s.OffPath)
 	m.lack(&s.Missing)
+	m.passwords.KeepWords(s.Missing.Name)
 	s.Confirmed = editedCopy(s.Confirmed, m.lack)
 }
 

@@ -25,8 +25,9 @@ const linesBefore = 8
 func (p *Procedure) lastOutput(step harness.StepRecord) string {
 	printed := step.Output.Stdout + step.Output.Stderr
 	if p.Failure.Command != nil {
-		printed = p.masked(p.Failure.Command.Output)
+		printed = p.Failure.Command.Output
 	}
+	printed = p.masked(printed)
 	if strings.TrimSpace(printed) == "" {
 		return ""
 	}
@@ -47,11 +48,11 @@ func (p *Procedure) cause(step harness.StepRecord) string {
 
 // refusalOf says why a step refused to run. A line of a script follows the reason, because a long text is cut at its end.
 func (p *Procedure) refusalOf(step harness.StepRecord) string {
-	reason := words.LastLine(step.Output.Stdout) // the lines before it are in the transcript
+	reason := words.LastLine(p.masked(step.Output.Stdout)) // the lines before it are in the transcript
 	if c := p.Failure.Command; c != nil {
 		reason = cmp.Or(words.LastLine(p.masked(c.Output)), reason) // a trap may have printed more after the exit
 	}
-	reason = cmp.Or(reason, lastLineFirst(step.Output.Stdout+step.Output.Stderr))
+	reason = cmp.Or(reason, lastLineFirst(p.masked(step.Output.Stdout+step.Output.Stderr)))
 	if p.Failure.Where == "" {
 		return describeStep(step) + ": " + reason
 	}

@@ -67,6 +67,17 @@ func (f *Filter) Text(text string) string {
 	if f == nil {
 		return text
 	}
+	return f.replace(text, func(unknown string) string {
+		return fmt.Sprintf("[withheld-%06x]", maphash.String(f.seed, unknown)&0xffffff)
+	})
+}
+
+// Mask is like Text, with the same placeholder for all unknown words.
+func (f *Filter) Mask(text, placeholder string) string {
+	return f.replace(text, func(string) string { return placeholder })
+}
+
+func (f *Filter) replace(text string, placeholderFor func(unknown string) string) string {
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 
@@ -75,7 +86,7 @@ func (f *Filter) Text(text string) string {
 		written := 0
 		for _, s := range withheldSpans(f.wordsOf(line)) {
 			out.WriteString(line[written:s.from])
-			fmt.Fprintf(&out, "[withheld-%06x]", maphash.String(f.seed, line[s.from:s.to])&0xffffff)
+			out.WriteString(placeholderFor(line[s.from:s.to]))
 			written = s.to
 		}
 		out.WriteString(line[written:])

@@ -43,7 +43,14 @@ func NewRunbook(ctx context.Context, p *recoverer.Procedure) recoverer.Hooks {
 
 // Printer returns a writer for the output of a runbook on a host, or on the workstation if host is "". The timeline gets its
 // lines, and keep gets all of it.
-type Printer func(host string, keep *relay.Clip) io.Writer
+type Printer func(host string, keep *relay.Clip) Output
+
+// Output takes what a runbook prints.
+type Output interface {
+	io.Writer
+	// NextCommand declares that the runbook has begun another command: see password.Stream.
+	NextCommand()
+}
 
 // RunbookHooks returns the recovery by a runbook that does not run on this machine. run runs it once. Its error wraps
 // context.Canceled if it ended the runbook because the drill refused a step.

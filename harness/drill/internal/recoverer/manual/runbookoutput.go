@@ -32,28 +32,33 @@ type outputLog struct {
 	over    bool // output of what the program left running is dropped
 }
 
-// untilOver is a writer that discards output after the program has exited.
-type untilOver struct {
-	of *outputLog
-	to io.Writer
-}
+// untilOver is an Output that discards what is printed after the program has exited.
+type untilOver struct{ to *lineStream }
 
 func (u untilOver) Write(p []byte) (int, error) {
-	u.of.mu.Lock()
-	defer u.of.mu.Unlock()
-	if u.of.over {
+	u.to.of.mu.Lock()
+	defer u.to.of.mu.Unlock()
+	if u.to.of.over {
 		return len(p), nil
 	}
-	return u.to.Write(p)
+	return u.to.redacted.Write(p)
 }
 
-func (l *outputLog) stream(host string, keep *relay.Clip) io.Writer {
+func (u untilOver) NextCommand() {
+	u.to.of.mu.Lock()
+	defer u.to.of.mu.Unlock()
+	if len(u.to.part) == 0 { // otherwise the rest of a value may not have been masked yet
+		u.to.masked.NextCommand()
+	}
+}
+
+func (l *outputLog) stream(host string, keep *relay.Clip) Output {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s := &lineStream{of: l, host: host, keep: keep, masked: password.Stream{Masker: &l.recovery.recorder.Passwords}}
 	l.streams = append(l.streams, s)
 	s.redacted = l.recovery.site.Backups.Store.Secrets.Writer(s)
-	return untilOver{l, s.redacted}
+	return untilOver{s}
 }
 
 // lineStream is one stream of a program.

@@ -40,6 +40,9 @@ func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.Run
 		t.StepBefore = r.tracedStep(ctx, before)
 	}
 	seen := slices.Concat(t.Sightings, t.FailedStep.Silent, t.StepBefore.Silent)
+	for _, s := range seen {
+		r.procedure.Recorder.Passwords.KeepWords(s.Missing.Name) // for LastError
+	}
 	for _, s := range shells[:min(len(shells), maxShells)] {
 		ended := r.tracedShell(ctx, s)
 		t.Shells = append(t.Shells, ended)
@@ -68,7 +71,7 @@ func (r *runner) tracedShell(ctx context.Context, s *shell) harness.TracedShell 
 	if awaited == nil && s.hung() {
 		awaited = r.confirm(ctx, s.awaited(false))
 	}
-	printed := s.output().Stdout
+	printed := r.procedure.Recorder.Passwords.Text(s.output().Stdout) // a line does not show whether it is a part of a value
 	return harness.TracedShell{
 		Host: s.host, Failed: s.failed(), Hung: s.hung(), Awaited: awaited,
 		Commands: s.trace.recent.script(), TrapAt: s.trace.trapAt(),

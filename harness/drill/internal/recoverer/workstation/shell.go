@@ -56,7 +56,8 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 	r.remote.addShell(s)
 	replies, reply := io.Pipe()
 	s.replies = reply
-	s.trace = &trace{out: printer(host, &s.printed), host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
+	out := printer(host, &s.printed)
+	s.trace = &trace{out: out, nextCommand: out.NextCommand, host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
 	s.trace.sourced = &r.sourced
 	s.trace.secrets.passwords = &r.procedure.Recorder.Passwords
 	if host != "" {

@@ -3,7 +3,10 @@ package workstation
 import (
 	"bytes"
 	"cmp"
+	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
@@ -32,6 +35,22 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	}
 	t.hidden.command = e.text
 	e.expanded = ""
+}
+
+// prepareMasking tells the masking of output about a command that does work. Its words may be shown, and the echo of an earlier value
+// has ended. That is not certain beside another process, or in a loop that reads the output of a script and prints it.
+func (t *trace) prepareMasking(e event) {
+	asks := func(c shellscan.Call) bool { return c.Is(shellscan.Asks) }
+	works := traced.Works(harness.TracedCommand{Text: e.text, Function: e.function})
+	if t.nextCommand == nil || !works || slices.ContainsFunc(shellscan.Calls(e.text), asks) {
+		return
+	}
+	t.secrets.passwords.LearnCommand(cmp.Or(e.expanded, e.text))
+
+	isAlone := !e.piped && e.job == "" && e.level%levelsPerScript == 0
+	if isAlone {
+		t.nextCommand()
+	}
 }
 
 // hiddenEcho keeps `set -x` from printing the values in a sourced command that runs no program. The masking of all output cannot

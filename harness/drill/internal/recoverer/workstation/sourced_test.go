@@ -56,3 +56,37 @@ echo loaded
 		}
 	}
 }
+
+// progress masks each write like the progress of a drill.
+type progress struct {
+	password.Stream
+	shown strings.Builder
+}
+
+func (p *progress) Write(printed []byte) (int, error) {
+	for line := range strings.Lines(string(printed)) {
+		p.shown.WriteString(p.Line(strings.TrimSuffix(line, "\n")) + "\n")
+	}
+	return len(printed), nil
+}
+
+func TestTheNextCommandOfARunbookShowsAllOfItsOutput(t *testing.T) {
+	for _, start := range []string{
+		"set -x; . ./settings",
+		"sh -x settings",
+		`sh -x settings 2>&1 | while read -r line; do echo "$(date +%T) $line"; done`,
+		`sh -x settings 2>log; while read -r line; do echo "$line"; done <log`,
+	} {
+		shown := &progress{Stream: password.Stream{Masker: new(password.Masker)}}
+		tr := &trace{out: shown, nextCommand: shown.NextCommand, seen: newSightings()}
+		tr.secrets.passwords = shown.Masker
+		_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": start + "\ncat result\n",
+			"settings": "KEY='one\n+ marble\nmarble and marble'\n", "result": "quokka 8e9e05c5\n",
+		}))
+
+		if got := shown.shown.String(); strings.Contains(got, "marble") || !strings.Contains(got, "quokka 8e9e05c5") {
+			t.Errorf("%s: got\n%s\nwant the output of cat, and no value", start, got)
+		}
+	}
+}

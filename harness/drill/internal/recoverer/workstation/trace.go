@@ -51,7 +51,8 @@ type trace struct {
 	host  string
 	seen  *sightings
 
-	sourced *sync.Map // gets the names of the sourced files as keys; may be nil
+	sourced     *sync.Map // gets the names of the sourced files as keys; may be nil
+	nextCommand func()    // see manual.Output; may be nil
 
 	profile *profile // nil: lines are not timed
 	leave   func()   // stops the clock of the line that runs
@@ -188,6 +189,7 @@ func (t *trace) event(fields []string) {
 		t.inTrap = t.inTrap || (status != 0 && !t.last.function)
 	case "command":
 		t.addToPipeline(e, before)
+		t.prepareMasking(e)
 		background := strings.Contains(flags, "b")
 		if t.profile != nil {
 			t.profile.addCommand(e)
