@@ -32,6 +32,14 @@ type echoFilter struct {
 	inValue    bool // no line since the last value has several words, as a command or a message has
 }
 
+// minClipped is the least number of bytes that a drill keeps of an output whose middle or beginning it omits.
+const minClipped = 16 << 10
+
+// filterFor returns the filter for a whole output. A long one with a trace may have lost the line on which a value begins.
+func filterFor(output string) *echoFilter {
+	return &echoFilter{afterValue: len(output) >= minClipped && strings.Contains(output, "\n+ ")}
+}
+
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
 	mayHaveEcho := strings.Contains(output, "+") || len(m.prompts.patterns) > 0 || len(m.sourced.variables) > 0

@@ -3,11 +3,14 @@ package password
 import (
 	"cmp"
 	"encoding/json"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // A backup job, and a script behind ssh, run without a trace. Only their output shows what they have sourced.
@@ -212,6 +215,20 @@ func TestAnAssignmentOfASourcedFileNeedsNoKnownPrompt(t *testing.T) {
 			m.LearnScript(script, nil)
 			wantOnlyTheError(t, m, output, shell+", "+start)
 		}
+	}
+}
+
+func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
+	settings := "KEY='" + strings.Repeat("marble marble\n", minClipped/10) + "'\n"
+	script := "seq 10000\nset -x\n. ./settings\nls /srv/backups/none || true\n"
+	output := clip.Clip{Most: minClipped / 2}
+	_, _ = io.WriteString(&output, outputOfJob(t, "sh", map[string]string{"job": script, "settings": settings}))
+	kept, _ := output.Kept()
+
+	m := new(Masker)
+	m.LearnScript(script, nil)
+	if got := m.Text(string(kept)); strings.Contains(got, "marble") || !strings.Contains(got, "No such file") {
+		t.Errorf("got a text that ends with %q, want the error, and no value", got[len(got)-200:])
 	}
 }
 
