@@ -28,8 +28,8 @@ var (
 // dash prints a value without quotes, and so does bash in [[ ]]. Its later lines can have the same bytes as any other output, even
 // as the next command. So the filter does not look for the end of a value. It keeps only the vocabulary in the rest of the output.
 type echoFilter struct {
-	afterValue bool
-	inValue    bool // no line since the last value has several words, as a command or a message has
+	isRestricted bool // a value has begun, so only the vocabulary is kept
+	followsEcho  bool // no line since the last echo has several words, as a command or a message has
 }
 
 // minClipped is the least number of bytes that a drill keeps of an output whose middle or beginning it omits.
@@ -37,13 +37,13 @@ const minClipped = 16 << 10
 
 // filterFor returns the filter for a whole output. A long one with a trace may have lost the line on which a value begins.
 func filterFor(output string) *echoFilter {
-	return &echoFilter{afterValue: len(output) >= minClipped && strings.Contains(output, "\n+ ")}
+	return &echoFilter{isRestricted: len(output) >= minClipped && strings.Contains(output, "\n+ ")}
 }
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.Contains(output, "+") || len(m.prompts.patterns) > 0 || len(m.sourced.variables) > 0
-	if !mayHaveEcho && !f.afterValue {
+	mayHaveEcho := strings.Contains(output, "+") || len(m.prompts) > 0 || len(m.literals) > 0
+	if !mayHaveEcho && !f.isRestricted {
 		return output
 	}
 	var masked strings.Builder
@@ -61,9 +61,9 @@ func (f *echoFilter) apply(m *Masker, output string) string {
 func (f *echoFilter) line(m *Masker, line string) string {
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
-	valueAt, mayContinue := m.sourced.find(plain)
+	valueAt, hasMoreLines := m.literals.find(plain)
 	switch {
-	case f.afterValue:
+	case f.isRestricted:
 		masked = m.keepVocabulary(masked)
 	case isEcho:
 	case valueAt >= 0:
@@ -72,11 +72,11 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return line
 	}
 
-	f.afterValue = f.afterValue || isEcho || mayContinue
-	if f.inValue && !isEcho && len(strings.Fields(masked)) < 2 { // a password may be a word of the vocabulary
+	f.isRestricted = f.isRestricted || isEcho || hasMoreLines
+	if f.followsEcho && !isEcho && len(strings.Fields(masked)) < 2 { // a password may be a word of the vocabulary
 		return mask
 	}
-	f.inValue = isEcho
+	f.followsEcho = isEcho
 	return masked
 }
 

@@ -43,7 +43,7 @@ func (m *Masker) LearnFile(path, text string) {
 
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
-	m.learnShellFile(path, f.text)
+	m.learnShellFile(f.text)
 	m.prompts.learn(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
@@ -75,7 +75,7 @@ func (m *Masker) LearnScript(source string, args []string) {
 		fmt.Fprintf(&script, "\n%d=%s", i+1, words.Quote(arg))
 	}
 	m.Learn(script.String())
-	m.LearnCommand(script.String())
+	m.KeepCommand(script.String())
 	m.LearnArguments(args)
 }
 

@@ -12,10 +12,7 @@ import (
 const mask = "***"
 
 // Mask masks the passwords in a text that can be recognised by their context.
-func Mask(text string) string {
-	var m Masker
-	return m.replaceSpans(text, m.learn(text))
-}
+func Mask(text string) string { return new(Masker).Command(text) }
 
 // MaskArgs is like Mask, for the arguments of a command.
 func MaskArgs(args []string) []string { return new(Masker).Args(args) }
@@ -33,9 +30,9 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	prompts prompts
-	sourced sourcedFiles
-	words   *withhold.Filter // see vocabulary
+	prompts  prompts
+	literals literalValues
+	words    *withhold.Filter // see vocabulary
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
@@ -44,11 +41,11 @@ type Masker struct {
 	assignments []rule   // match NAME=VALUE for the other variables passed to LearnSecret
 }
 
-// Learn remembers the passwords of a command or a script.
+// Learn remembers the passwords and the assignments of a command or a script.
 func (m *Masker) Learn(script string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.learnShellFile("", script)
+	m.learnShellFile(script)
 	m.learn(script)
 }
 
@@ -63,7 +60,9 @@ func (m *Masker) Learned() bool {
 func (m *Masker) Command(script string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.learnCommands(script)
+	if _, isKnown := m.searched[script]; !isKnown {
+		m.keepCommand(script)
+	}
 	return m.replaceSpans(script, m.learn(script))
 }
 

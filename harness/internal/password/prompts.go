@@ -36,19 +36,12 @@ var (
 	formerPrompt = lazyregexp.New(`(?i)^\\?\$\{?(?:\w*ps4|old|saved)\w*(?::?-[^}]*)?\}?$`)
 
 	// afterDefaultPrompt captures a command that has values. A program such as pdsh or journalctl may put text before the prompt.
-	afterDefaultPrompt = lazyregexp.New(`(?:^|[^\w+])\++ (` + commandWithValues + `)`)
+	afterDefaultPrompt = lazyregexp.New(`\+ (` + commandWithValues + `)`)
 )
 
-// prompts are the texts that `set -x` may print before a command. The zero value has only the default.
-type prompts struct {
-	patterns []promptPattern
-}
-
-// promptPattern matches a line that has a prompt and a command with values. It captures the command.
-type promptPattern struct {
-	line        *lazyregexp.Regexp
-	isAmbiguous bool // the prompt has no fixed text, so an ordinary line may match too
-}
+// prompts has a pattern for each text that `set -x` may print before a command, except for the default. Each matches a line with
+// that prompt and a command that has values, and captures the command.
+type prompts []*lazyregexp.Regexp
 
 // learn finds the values of PS4 in a file or a command.
 func (p *prompts) learn(text string) {
@@ -58,16 +51,16 @@ func (p *prompts) learn(text string) {
 	for _, setting := range promptSetting.FindAllStringSubmatch(text, maxPrompts) {
 		ps4 := strings.Join(setting[1:], "")
 		ps4 = ps4[:min(len(ps4), maxPrompt)]
-		if patternOf(ps4).isAmbiguous { // otherwise a variable may have any value
+		if !hasFixedText(ps4) { // otherwise a variable may have any value
 			ps4 = withVariablesOf(text, ps4)
 		}
 		if formerPrompt.MatchString(ps4) {
 			continue
 		}
 		pattern := patternOf(ps4[:min(len(ps4), maxPrompt)])
-		isKnown := slices.ContainsFunc(p.patterns, func(known promptPattern) bool { return known.line.String() == pattern.line.String() })
-		if !isKnown && len(p.patterns) < maxPrompts {
-			p.patterns = append(p.patterns, pattern)
+		isKnown := slices.ContainsFunc(*p, func(known *lazyregexp.Regexp) bool { return known.String() == pattern.String() })
+		if !isKnown && len(*p) < maxPrompts {
+			*p = append(*p, pattern)
 		}
 	}
 }
@@ -88,11 +81,20 @@ func withVariablesOf(script, ps4 string) string {
 	})
 }
 
-func patternOf(ps4 string) promptPattern {
+// partsOf returns each promptPart on the last line of a prompt.
+func partsOf(ps4 string) []string {
 	ps4 = strings.ReplaceAll(colour.ReplaceAllString(ps4, ""), `\n`, "\n")
 	ps4 = strings.ToValidUTF8(ps4[strings.LastIndexByte(ps4, '\n')+1:], "")
-	parts := promptPart.FindAllString(ps4, -1)
+	return promptPart.FindAllString(ps4, -1)
+}
 
+// hasFixedText reports whether a prompt has a part that an ordinary line is unlikely to match.
+func hasFixedText(ps4 string) bool {
+	return slices.ContainsFunc(partsOf(ps4), func(part string) bool { return part != " " && partPattern(part) != anyText })
+}
+
+func patternOf(ps4 string) *lazyregexp.Regexp {
+	parts := partsOf(ps4)
 	prompt := "^"
 	for i, part := range parts {
 		pattern := partPattern(part)
@@ -104,8 +106,7 @@ func patternOf(ps4 string) promptPattern {
 		}
 		prompt += pattern
 	}
-	hasFixedText := slices.ContainsFunc(parts, func(part string) bool { return part != " " && partPattern(part) != anyText })
-	return promptPattern{line: lazyregexp.New(prompt + ` *(` + commandWithValues + `)`), isAmbiguous: !hasFixedText}
+	return lazyregexp.New(prompt + ` *(` + commandWithValues + `)`)
 }
 
 // What the shell prints for a part of a prompt.
@@ -139,8 +140,11 @@ func partPattern(part string) string {
 // find returns where a command with values follows a prompt in a line without colours, or -1.
 func (p *prompts) find(line string) (offset int) {
 	offset = -1
-	for _, pattern := range append([]promptPattern{{line: afterDefaultPrompt}}, p.patterns...) {
-		if at := pattern.line.FindStringSubmatchIndex(line); at != nil && (offset < 0 || at[2] < offset) {
+	if at := afterDefaultPrompt.FindStringSubmatchIndex(line); at != nil {
+		offset = at[2]
+	}
+	for _, pattern := range *p {
+		if at := pattern.FindStringSubmatchIndex(line); at != nil && (offset < 0 || at[2] < offset) {
 			offset = at[2]
 		}
 	}

@@ -199,12 +199,21 @@ func TestSetXShowsNoValueInTheOutputOfAnotherProgram(t *testing.T) {
 }
 
 func TestAnAssignmentOfASourcedFileNeedsNoKnownPrompt(t *testing.T) {
-	const settings = "A=marble\nexport B='one\nmarble'\nDIR=/srv/backups\n"
+	const settings = `#!/bin/sh
+A=marble.heron.42
+JSON='{"id":"one\nmarble"}'
+# OLD=marble-1
+: "${DEFAULT:=marble-2}"
+DIR=/srv/backups
+export B='
+marble'
+`
 	for _, shell := range []string{"bash", "sh"} {
 		for _, start := range []string{
 			". ./unread; set -x; . ./settings",
 			`set -v; . "$(dirname "$0")/settings"`,
-			`FILE=${FILE:-./settings}; . "$FILE"; cat "$FILE"`,
+			`load() { . "$1"; cat "$1"; }; load ./settings`,
+			"printf Loading; set -x; . ./settings",
 			"set -a; . ./settings; env",
 		} {
 			script := start + "\nls $DIR/none || true\n"
@@ -229,6 +238,28 @@ func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
 	m.LearnScript(script, nil)
 	if got := m.Text(string(kept)); strings.Contains(got, "marble") || !strings.Contains(got, "No such file") {
 		t.Errorf("got a text that ends with %q, want the error, and no value", got[len(got)-200:])
+	}
+}
+
+func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
+	m := new(Masker)
+	m.LearnFile("lib.sh", "log() { local level=$1 msg=$2; }\nrc=0\nstatus=$rc\ndir=$(dirname \"$0\")\n")
+	m.LearnScript(". ./lib.sh\n", nil)
+	const output = "level=fatal msg=quokka dir=dirname\nrc=0 status=1/FAILURE\nmember 8e9e05c52164694d has already been bootstrapped"
+	if got := m.Text(output); got != output {
+		t.Errorf("got %q, want %q", got, output)
+	}
+}
+
+func TestFilesAndUnitsStayInAnErrorAfterAValue(t *testing.T) {
+	for _, message := range []string{
+		"cp: cannot stat '/srv/backups/etcd-20270104T120000Z.tar.gz': No such file or directory",
+		"Error: stat snapshot-20270104.db: no such file or directory",
+		"Unit mnt-nfs.mount not found.",
+	} {
+		if got, want := new(Masker).Text("+ B=one\n"+message), "+ B=***\n"+message; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

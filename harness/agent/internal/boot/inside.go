@@ -39,7 +39,8 @@ func RunInside(b realhost.Boot) error {
 	}
 	allowPing()
 	if o.Probe {
-		return nil
+		_, err := ConnectClients(b)
+		return err
 	}
 	return start(b, o.Setup, func() error { return filterCalls(denyKernel()) })
 }

@@ -26,12 +26,16 @@ type Filter struct {
 }
 
 // New returns a filter that knows the usual words of messages.
-func New() *Filter {
-	f := &Filter{seed: maphash.MakeSeed(), known: map[string]bool{}}
-	f.Learn(usualWords)
-	f.Learn(systemErrors()...)
-	return f
-}
+func New() *Filter { return &Filter{seed: maphash.MakeSeed(), known: map[string]bool{}} }
+
+// usual returns the words that each Filter knows.
+var usual = sync.OnceValue(func() map[string]bool {
+	words := map[string]bool{}
+	for word := range strings.FieldsFuncSeq(usualWords+" "+strings.Join(systemErrors(), " "), isSeparator) {
+		words[normalized(word)] = true
+	}
+	return words
+})
 
 // systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
 func systemErrors() (texts []string) {
@@ -153,7 +157,7 @@ func (f *Filter) wordAt(line string, at span) word {
 	case harmlessWord.MatchString(text), isPartOfIO(line, at):
 		w.kind = known
 		w.isMinor = false
-	case f.known[key] && (!w.isMinor || len(key) >= minKnownLength):
+	case (f.known[key] || usual()[key]) && (!w.isMinor || len(key) >= minKnownLength):
 		w.kind = known
 	case w.isMinor:
 		w.kind = minor

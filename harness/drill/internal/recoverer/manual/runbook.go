@@ -48,8 +48,13 @@ type Printer func(host string, keep *relay.Clip) Output
 // Output takes what a runbook prints.
 type Output interface {
 	io.Writer
-	// NextCommand declares that the runbook has begun another command: see password.Stream.
+	Echo
+}
+
+// Echo is the state of an Output's masking: see password.Stream.
+type Echo interface {
 	NextCommand()
+	Part(text string) string
 }
 
 // RunbookHooks returns the recovery by a runbook that does not run on this machine. run runs it once. Its error wraps

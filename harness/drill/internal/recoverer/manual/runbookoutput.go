@@ -52,6 +52,12 @@ func (u untilOver) NextCommand() {
 	}
 }
 
+func (u untilOver) Part(text string) string {
+	u.to.of.mu.Lock()
+	defer u.to.of.mu.Unlock()
+	return u.to.masked.Part(text)
+}
+
 func (l *outputLog) stream(host string, keep *relay.Clip) Output {
 	l.mu.Lock()
 	defer l.mu.Unlock()

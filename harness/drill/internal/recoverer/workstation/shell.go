@@ -57,7 +57,8 @@ func (r *runner) start(ctx context.Context, at session, printer manual.Printer) 
 	replies, reply := io.Pipe()
 	s.replies = reply
 	out := printer(host, &s.printed)
-	s.trace = &trace{out: out, nextCommand: out.NextCommand, host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
+	s.trace = &trace{out: out, echo: out, host: host, seen: &r.sightings, profile: r.lineProfile, idle: s.idle, rounds: map[string]int{}}
+	s.trace.mayLag = hasRelay(r.runbook)
 	s.trace.sourced = &r.sourced
 	s.trace.secrets.passwords = &r.procedure.Recorder.Passwords
 	if host != "" {

@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -37,20 +38,39 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	e.expanded = ""
 }
 
-// prepareMasking tells the masking of output about a command that does work. Its words may be shown, and the echo of an earlier value
-// has ended. That is not certain beside another process, or in a loop that reads the output of a script and prints it.
+// prepareMasking tells the masking of output about a command. If it does work, its words may be shown, and the echo of an earlier
+// value has ended. The latter is not certain beside another process, or in a loop that reads a script's output and prints it.
 func (t *trace) prepareMasking(e event) {
+	t.mayLag = t.mayLag || e.job != "" || errorRelay.MatchString(e.text)
+	t.hasOwnOutput = false
+
 	asks := func(c shellscan.Call) bool { return c.Is(shellscan.Asks) }
 	works := traced.Works(harness.TracedCommand{Text: e.text, Function: e.function})
-	if t.nextCommand == nil || !works || slices.ContainsFunc(shellscan.Calls(e.text), asks) {
+	if t.echo == nil || !works || slices.ContainsFunc(shellscan.Calls(e.text), asks) {
 		return
 	}
-	t.secrets.passwords.LearnCommand(cmp.Or(e.expanded, e.text))
+	t.secrets.passwords.KeepCommand(cmp.Or(e.expanded, e.text))
 
-	isAlone := !e.piped && e.job == "" && e.level%levelsPerScript == 0
-	if isAlone {
-		t.nextCommand()
+	if !t.mayLag && !e.piped && e.level%levelsPerScript == 0 {
+		t.echo.NextCommand()
+		t.hasOwnOutput = true
 	}
+}
+
+// errorRelay matches where a script passes its errors to another process, which may print them after the next command has begun.
+var errorRelay = lazyregexp.New(`>\(|2>&1 *\|`)
+
+// hasRelay reports whether a runbook or a script that it calls has an errorRelay. No event shows that of a group or a loop.
+func hasRelay(rb *runbook.Runbook) bool {
+	return errorRelay.MatchString(rb.Source) || slices.ContainsFunc(rb.Scripts, func(s runbook.CalledScript) bool { return errorRelay.MatchString(s.Source) })
+}
+
+// ownOutput returns the next output as the last command keeps it. That is masked by itself later, so it must not begin in a value.
+func (t *trace) ownOutput(printed []byte) []byte {
+	if t.echo == nil || t.hasOwnOutput {
+		return printed
+	}
+	return []byte(t.echo.Part(string(printed)))
 }
 
 // hiddenEcho keeps `set -x` from printing the values in a sourced command that runs no program. The masking of all output cannot

@@ -70,6 +70,25 @@ func (p *progress) Write(printed []byte) (int, error) {
 	return len(printed), nil
 }
 
+// runWithProgress runs a script that may use the files settings and result. It returns the progress, and the masked output of each
+// command.
+func runWithProgress(t *testing.T, script string) (shown string, ofCommands string) {
+	t.Helper()
+	out := &progress{Stream: password.Stream{Masker: new(password.Masker)}}
+	tr := &trace{out: out, echo: out, seen: newSightings()}
+	tr.secrets.passwords = out.Masker
+	_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script,
+		"settings": "KEY='one\n+ marble\nmarble and marble'\n", "result": "quokka 8e9e05c5\n",
+	}))
+
+	var masked strings.Builder
+	for _, c := range tr.recent.script() {
+		masked.WriteString(out.Masker.Text(c.Output))
+	}
+	return out.shown.String(), masked.String()
+}
+
 func TestTheNextCommandOfARunbookShowsAllOfItsOutput(t *testing.T) {
 	for _, start := range []string{
 		"set -x; . ./settings",
@@ -77,16 +96,27 @@ func TestTheNextCommandOfARunbookShowsAllOfItsOutput(t *testing.T) {
 		`sh -x settings 2>&1 | while read -r line; do echo "$(date +%T) $line"; done`,
 		`sh -x settings 2>log; while read -r line; do echo "$line"; done <log`,
 	} {
-		shown := &progress{Stream: password.Stream{Masker: new(password.Masker)}}
-		tr := &trace{out: shown, nextCommand: shown.NextCommand, seen: newSightings()}
-		tr.secrets.passwords = shown.Masker
-		_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
-			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": start + "\ncat result\n",
-			"settings": "KEY='one\n+ marble\nmarble and marble'\n", "result": "quokka 8e9e05c5\n",
-		}))
-
-		if got := shown.shown.String(); strings.Contains(got, "marble") || !strings.Contains(got, "quokka 8e9e05c5") {
-			t.Errorf("%s: got\n%s\nwant the output of cat, and no value", start, got)
+		shown, ofCommands := runWithProgress(t, start+"\ncat result\n")
+		for _, got := range []string{shown, ofCommands} {
+			if strings.Contains(got, "marble") || !strings.Contains(got, "quokka 8e9e05c5") {
+				t.Errorf("%s: got\n%s\nwant the output of cat, and no value", start, got)
+			}
 		}
+	}
+}
+
+func TestAValueIsMaskedIfTheNextCommandBeginsBeforeItsEnd(t *testing.T) {
+	// Each head waits until the relay has printed a line, and the relay waits until that head has ended.
+	const script = `mkfifo printed next
+exec 3<>printed 4<>next
+exec 2> >(while read -r line; do echo "$line"; echo >&3; read -r <&4; done)
+sh -x settings
+for _ in 1 2 3; do
+    head -n 1 <&3
+    head -n 1 result >&4
+done
+`
+	if shown, ofCommands := runWithProgress(t, script); strings.Contains(shown+ofCommands, "marble") || !strings.Contains(shown, "KEY=***") {
+		t.Errorf("got\n%s\nand\n%s\nwant the name without its value", shown, ofCommands)
 	}
 }

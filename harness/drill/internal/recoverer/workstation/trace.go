@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -51,8 +52,8 @@ type trace struct {
 	host  string
 	seen  *sightings
 
-	sourced     *sync.Map // gets the names of the sourced files as keys; may be nil
-	nextCommand func()    // see manual.Output; may be nil
+	sourced *sync.Map   // gets the names of the sourced files as keys; may be nil
+	echo    manual.Echo // of out; may be nil
 
 	profile *profile // nil: lines are not timed
 	leave   func()   // stops the clock of the line that runs
@@ -72,6 +73,8 @@ type trace struct {
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
 	hidden          hiddenEcho
+	mayLag          bool // output may arrive after the events of later commands
+	hasOwnOutput    bool // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -102,13 +105,14 @@ var ownPaths = lazyregexp.New(tracedFile + `(?:\.\d+)?: |` + ownDir + `/blocks/[
 
 func (t *trace) print(p []byte) {
 	p = t.hidden.filter(ownPaths.ReplaceAll(p, nil))
+	own := t.ownOutput(p)
 	_, _ = t.out.Write(p) // these writers cannot fail
 	t.readMessages(p)
 	if n := len(t.running); n > 0 {
-		_, _ = t.running[n-1].printed.Write(p)
+		_, _ = t.running[n-1].printed.Write(own)
 	}
 	if n := len(t.recent); n > 0 && !t.inTrap && !t.exiting {
-		_, _ = t.recent[n-1].printed.Write(p)
+		_, _ = t.recent[n-1].printed.Write(own)
 	}
 }
 
