@@ -47,7 +47,7 @@ func WithoutValues(script string) string {
 				values = append(values, assignedLiterals(script, n.Args)...)
 			}
 		case *syntax.ParamExp:
-			if assignsDefault(n) {
+			if n.Exp != nil && n.Exp.Word != nil && (n.Exp.Op == syntax.AssignUnset || n.Exp.Op == syntax.AssignUnsetOrNull) {
 				values = append(values, literalsIn(n.Exp.Word.Parts)...)
 			}
 		}
@@ -65,11 +65,6 @@ func WithoutValues(script string) string {
 		done = v.end
 	}
 	return masked.String() + script[done:]
-}
-
-// assignsDefault reports whether an expansion is ${NAME:=VALUE} or ${NAME=VALUE}.
-func assignsDefault(p *syntax.ParamExp) bool {
-	return p.Param != nil && p.Exp != nil && p.Exp.Word != nil && (p.Exp.Op == syntax.AssignUnset || p.Exp.Op == syntax.AssignUnsetOrNull)
 }
 
 func callsKnownProgram(call *syntax.CallExpr) bool {

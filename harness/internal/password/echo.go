@@ -18,6 +18,12 @@ var (
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
+	startsTrace = lazyregexp.New(`(?:set|sh)(?: +-\w+)* +-[a-z]*x|xtrace`)
+	// assignsDocument matches the line before a here-document that a variable gets, as `set -v` prints it.
+	assignsDocument = lazyregexp.New(`^\s*(?:(?:IFS=\S* )?read |` + beforeValue + `"?\$\().*<<`)
+	leadingPrompt   = lazyregexp.New(`^\s*\++ `)
+	// commandOrMessage matches a line of several words that is unlike a part of a JSON or YAML document.
+	commandOrMessage = lazyregexp.New(`^(?:\s*\+|[^\s"{}])\S*\s+\S`)
 	// beforeProgram captures what follows the unquoted assignments at the start of a command.
 	beforeProgram = lazyregexp.New(`^(?:\w+=[^\s']* )+(.+)`)
 )
@@ -29,20 +35,29 @@ var (
 // as the next command. So the filter does not look for the end of a value. It keeps only the vocabulary in the rest of the output.
 type echoFilter struct {
 	isRestricted bool // a value has begun, so only the vocabulary is kept
-	followsEcho  bool // no line since the last echo has several words, as a command or a message has
+	followsEcho  bool // no commandOrMessage has followed the last echo
+	linesLeft    int  // of a value that is written in a file
 }
 
-// minClipped is the least number of bytes that a drill keeps of an output whose middle or beginning it omits.
-const minClipped = 16 << 10
+// minClipped is less than the bytes that a drill keeps of an output whose middle or beginning it omits.
+const minClipped = 15 << 10
 
-// filterFor returns the filter for a whole output. A long one with a trace may have lost the line on which a value begins.
-func filterFor(output string) *echoFilter {
-	return &echoFilter{isRestricted: len(output) >= minClipped && strings.Contains(output, "\n+ ")}
+// learnTracing notes whether a script turns on `set -x`, and with which prompt.
+func (m *Masker) learnTracing(script string) {
+	m.mayTrace = m.mayTrace || startsTrace.MatchString(script)
+	m.prompts.learn(script)
+}
+
+// mayHaveClippedValue reports whether an output may have a trace, and may have lost the line on which a value begins.
+func (m *Masker) mayHaveClippedValue(output string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(output) >= minClipped && m.mayTrace && (strings.Contains(output, "+ ") || len(m.prompts) > 0)
 }
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.Contains(output, "+") || len(m.prompts) > 0 || len(m.literals) > 0
+	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || len(m.literals) > 0
 	if !mayHaveEcho && !f.isRestricted {
 		return output
 	}
@@ -59,24 +74,33 @@ func (f *echoFilter) apply(m *Masker, output string) string {
 }
 
 func (f *echoFilter) line(m *Masker, line string) string {
+	if f.linesLeft > 0 {
+		f.linesLeft--
+		return mask
+	}
+
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
-	valueAt, hasMoreLines := m.literals.find(plain)
+	valueAt, value := m.literals.find(plain)
 	switch {
 	case f.isRestricted:
-		masked = m.keepVocabulary(masked)
+		prompt := leadingPrompt.FindString(masked)
+		masked = prompt + m.keepVocabulary(masked[len(prompt):])
 	case isEcho:
 	case valueAt >= 0:
 		masked = plain[:valueAt] + m.keepVocabulary(plain[valueAt:])
 	default:
-		return line
+		masked = line
 	}
-
-	f.isRestricted = f.isRestricted || isEcho || hasMoreLines
-	if f.followsEcho && !isEcho && len(strings.Fields(masked)) < 2 { // a password may be a word of the vocabulary
+	if f.followsEcho && !isEcho && !commandOrMessage.MatchString(masked) { // a value may consist of common words and numbers
 		return mask
 	}
-	f.followsEcho = isEcho
+
+	*f = echoFilter{
+		isRestricted: f.isRestricted || isEcho || value.isOpen || assignsDocument.MatchString(plain),
+		followsEcho:  isEcho,
+		linesLeft:    value.lines,
+	}
 	return masked
 }
 

@@ -27,7 +27,7 @@ func TestSetXShowsNoAssignedValue(t *testing.T) {
 		"+ 12:00:01 main(): A='one\ntwo'":                          "+ 12:00:01 main(): A=***\n***",
 		"++ C[prod]=one":                                           "++ C[prod]=***",
 		"++ L[${N[0]}]+=two":                                       "++ L[${N[0]}]+=***",
-		"++ A='one\n+ marble\nthree'\n+ ls":                        "++ A=***\n***\n***\n+ ls",
+		"++ A='one\n+ marble\nthree'\n+ ls":                        "++ A=***\n+ ***\n***'\n+ ls",
 		"+ A=can't open 'a'\n+ ls":                                 "+ A=***\n+ ls",
 		"+ A=":                                                     "+ A=",
 		"+ local a=one\ntwo\n+ ls":                                 "+ local a=***\n***\n+ ls",

@@ -44,7 +44,7 @@ func (m *Masker) LearnFile(path, text string) {
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	m.learnShellFile(f.text)
-	m.prompts.learn(f.text)
+	m.learnTracing(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
@@ -58,6 +58,15 @@ func (m *Masker) LearnFile(path, text string) {
 	_, inURLs := f.inURLs()
 	inURLs = slices.DeleteFunc(inURLs, func(s span) bool { return len(f.value(s)) <= memberIDLength || !isToken(f.value(s)) })
 	m.learnLiterals(f, append(f.literalSecrets(), inURLs...))
+}
+
+// learnShellFile learns from a file that may be a script or have settings. Each line of a key or of a list would parse as a
+// command, so only a file with #! has commands.
+func (m *Masker) learnShellFile(text string) {
+	if strings.HasPrefix(text, "#!") {
+		m.keepCommand(text)
+	}
+	m.learnSettings(text)
 }
 
 // LearnSetting is like LearnFile for one variable.
@@ -129,7 +138,7 @@ func (m *Masker) learn(script string) []span {
 
 func (m *Masker) search(script string) []span {
 	m.learnPrivateKeys(script)
-	m.prompts.learn(script)
+	m.learnTracing(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {

@@ -31,6 +31,7 @@ type Masker struct {
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
 	prompts  prompts
+	mayTrace bool // a script turns on `set -x`
 	literals literalValues
 	words    *withhold.Filter // see vocabulary
 
@@ -98,7 +99,9 @@ func (m *Masker) Input(command, input string) string {
 
 // Text returns output or a message without passwords. It learns only private keys, and from the commands that `set -x` echoes, because
 // prose such as "--password string" in a program's help would teach it ordinary words.
-func (m *Masker) Text(text string) string { return m.textAfter(filterFor(text), text) }
+func (m *Masker) Text(text string) string {
+	return m.textAfter(&echoFilter{isRestricted: m.mayHaveClippedValue(text)}, text)
+}
 
 // textAfter is Text for a part of an output. The filter has seen the parts before it.
 func (m *Masker) textAfter(filter *echoFilter, text string) string {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -204,6 +205,9 @@ A=marble.heron.42
 JSON='{"id":"one\nmarble"}'
 # OLD=marble-1
 : "${DEFAULT:=marble-2}"
+export PROXY="" AFTER_EMPTY=marble-3 "QUOTED=marble-4"
+HOST=prod.db.marble.internal # was HOST=marble-5
+[ -z "${ZSH_VERSION-}" ] || eval 'here=${(%):-%x}'
 DIR=/srv/backups
 export B='
 marble'
@@ -241,13 +245,43 @@ func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
 	}
 }
 
+func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
+	const script = "set -v\n. ./settings\nls /srv/backups/none || true\n"
+	for _, settings := range []string{"read -r A <<EOF\nmarble\nEOF\n", "A=$(cat <<EOF\nmarble\nEOF\n)\n"} {
+		for _, shell := range []string{"bash", "sh"} {
+			wantOnlyTheError(t, new(Masker), outputOfJob(t, shell, map[string]string{"job": script, "settings": settings}), shell)
+		}
+	}
+}
+
+func TestTheLinesOfAValueHaveNoAddressOrNumber(t *testing.T) {
+	const value = "{\n  \"ip\": \"10.4.2.17\",\n  \"host\": \"orders.db.marble.internal\"\n}"
+	for settings, secrets := range map[string][]string{
+		"A=$(cat value)\n":             {"10.4", "marble"},
+		"A='first\nthe pin is 8412'\n": {"8412"},
+	} {
+		m := new(Masker)
+		m.LearnFile("settings", settings)
+		output := outputOfJob(t, "sh", map[string]string{"job": "set -x; . ./settings", "settings": settings, "value": value})
+		for _, got := range maskedInEachWay(m, output) {
+			if slices.ContainsFunc(secrets, func(secret string) bool { return strings.Contains(got, secret) }) {
+				t.Errorf("got\n%s\nwant none of %q", got, secrets)
+			}
+		}
+	}
+}
+
 func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m := new(Masker)
-	m.LearnFile("lib.sh", "log() { local level=$1 msg=$2; }\nrc=0\nstatus=$rc\ndir=$(dirname \"$0\")\n")
+	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
+	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
 	m.LearnScript(". ./lib.sh\n", nil)
-	const output = "level=fatal msg=quokka dir=dirname\nrc=0 status=1/FAILURE\nmember 8e9e05c52164694d has already been bootstrapped"
+	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
+level=fatal msg="failed to connect: quokka" dir=dirname
+rc=0 status=1/FAILURE Restart=on-failure
+member 8e9e05c52164694d has already been bootstrapped`
 	if got := m.Text(output); got != output {
-		t.Errorf("got %q, want %q", got, output)
+		t.Errorf("got %q, want it unchanged", strings.TrimLeft(got, "-\n"))
 	}
 }
 
@@ -274,6 +308,7 @@ func outputOfJob(t *testing.T, shell string, files map[string]string) string {
 	}
 	job := exec.CommandContext(t.Context(), shell, "job")
 	job.Dir = dir
+	job.Env = []string{"PATH=" + os.Getenv("PATH")}
 	output, err := job.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s, %s: %v\n%s", shell, files["job"], err, output)
@@ -308,6 +343,7 @@ ssh node1 "sh -xc 'CLIENT_PASSWORD=Sesame-22 etcdctl get a'"
 			"++ date\n+ STAMP=today\nError: no answer":                    "++ date\n+ STAMP=***\nError: no answer",
 			"++ cat key\n+ KEY=\nError: no answer":                        "",
 			"++ KEY=one\nError: no answer":                                "++ KEY=***\nError: no answer",
+			"+ KEY=one\n+ quokka\nKilled":                                 "+ KEY=***\n+ ***\nKilled",
 			"+ KEY=one upload\nError: no answer":                          "+ KEY=***\nError: no answer",
 			"+ API=3 TO=b etcdctl get a\nError: no answer":                "+ API=*** etcdctl get a\nError: no answer",
 			"+ LC_ALL=C ./send\nError: no answer":                         "+ LC_ALL=***\nError: no answer",

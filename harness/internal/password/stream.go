@@ -22,7 +22,7 @@ type Stream struct {
 // NextCommand declares that the shell has begun another command, so that the next line is not a part of a value.
 func (s *Stream) NextCommand() { s.echo = echoFilter{} }
 
-// Part masks a part of the output that is stored by itself, unless it cannot belong to a value that began on an earlier line.
+// Part masks a part of the output that is stored by itself, if it may continue a value.
 func (s *Stream) Part(text string) string {
 	if !s.echo.isRestricted {
 		return text

@@ -1,15 +1,18 @@
 package password
 
 import (
+	"mvdan.cc/sh/v3/syntax"
+
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 var (
 	// absolutePath captures a path in a message, and its first directory.
 	absolutePath = lazyregexp.New(`(?:^|[\s'"‘])(/([a-z]{3,})/[\w./@-]+)`)
-	// snapshotOrUnit matches the name of a snapshot or of a systemd unit.
-	snapshotOrUnit = lazyregexp.New(`[\w@.-]+\.(?:db|service|socket|timer|target|mount)\b[\w.]*`)
+	// snapshotOrUnit captures the name of a snapshot or of a systemd unit.
+	snapshotOrUnit = lazyregexp.New(`([\w@.-]+\.(?:db(?:\.(?:age|gpg|gz|part|xz|zst))*|service|socket|timer|target|mount))\.?(?:$|[^\w.-])`)
 )
 
 // vocabulary returns the words that may stay where an output may have a value. They are the usual words of messages, the words of
@@ -30,7 +33,9 @@ func (m *Masker) keepVocabulary(text string) string {
 			words.Learn(path[1])
 		}
 	}
-	words.Learn(snapshotOrUnit.FindAllString(text, -1)...)
+	for _, name := range snapshotOrUnit.FindAllStringSubmatch(text, -1) {
+		words.Learn(name[1])
+	}
 	return words.Mask(text, mask)
 }
 
@@ -40,4 +45,44 @@ func (m *Masker) KeepWords(texts ...string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.vocabulary().Learn(texts...)
+}
+
+// KeepCommand is like KeepWords, for the arguments and the variables of a command or a script.
+func (m *Masker) KeepCommand(script string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.keepCommand(script)
+}
+
+func (m *Masker) keepCommand(script string) {
+	tree, err := shellscan.Parse("", script)
+	if err != nil {
+		return
+	}
+	for node := range syntax.Preorder(tree) {
+		switch n := node.(type) {
+		case *syntax.CallExpr:
+			for _, argument := range n.Args {
+				m.keepLiterals(argument.Parts)
+			}
+		case *syntax.ParamExp:
+			if n.Param != nil {
+				m.vocabulary().Learn(n.Param.Value)
+			}
+		}
+	}
+}
+
+// keepLiterals adds the text of a word to the vocabulary, without that of its expansions, which may assign a value.
+func (m *Masker) keepLiterals(parts []syntax.WordPart) {
+	for _, part := range parts {
+		switch p := part.(type) {
+		case *syntax.Lit:
+			m.vocabulary().Learn(p.Value)
+		case *syntax.SglQuoted:
+			m.vocabulary().Learn(p.Value)
+		case *syntax.DblQuoted:
+			m.keepLiterals(p.Parts)
+		}
+	}
 }
