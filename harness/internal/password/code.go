@@ -13,7 +13,7 @@ var (
 func (m *Masker) Code(command, earlier string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.keepCommand(command)
+	m.KeepCommand(command)
 	var spans []span
 	for _, s := range m.learn(command) {
 		value := command[s.start:s.end]

@@ -18,9 +18,10 @@ var (
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
-	startsTrace = lazyregexp.New(`(?:set|sh)(?: +-\w+)* +-[a-z]*x|xtrace`)
+	startsTrace = lazyregexp.New(`\b(?:set|sh|bash|dash)(?: +-\w+| +pipefail)* +-[a-zA-Z]*x|xtrace`)
+	anyPrompt   = lazyregexp.New(`(?:^|[\s"])\++ `)
 	// assignsDocument matches the line before a here-document that a variable gets, as `set -v` prints it.
-	assignsDocument = lazyregexp.New(`^\s*(?:(?:IFS=\S* )?read |` + beforeValue + `"?\$\().*<<`)
+	assignsDocument = lazyregexp.New(`^\s*(?:(?:IFS=\S* )?read |` + beforeValue + `"?\$\()[^<]*<<[^<]`)
 	leadingPrompt   = lazyregexp.New(`^\s*\++ `)
 	// commandOrMessage matches a line of several words that is unlike a part of a JSON or YAML document.
 	commandOrMessage = lazyregexp.New(`^(?:\s*\+|[^\s"{}])\S*\s+\S`)
@@ -36,7 +37,6 @@ var (
 type echoFilter struct {
 	isRestricted bool // a value has begun, so only the vocabulary is kept
 	followsEcho  bool // no commandOrMessage has followed the last echo
-	linesLeft    int  // of a value that is written in a file
 }
 
 // minClipped is less than the bytes that a drill keeps of an output whose middle or beginning it omits.
@@ -52,12 +52,12 @@ func (m *Masker) learnTracing(script string) {
 func (m *Masker) mayHaveClippedValue(output string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(output) >= minClipped && m.mayTrace && (strings.Contains(output, "+ ") || len(m.prompts) > 0)
+	return len(output) >= minClipped && m.mayTrace && (anyPrompt.MatchString(output) || len(m.prompts) > 0)
 }
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || len(m.literals) > 0
+	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || m.settings.words != nil
 	if !mayHaveEcho && !f.isRestricted {
 		return output
 	}
@@ -74,33 +74,22 @@ func (f *echoFilter) apply(m *Masker, output string) string {
 }
 
 func (f *echoFilter) line(m *Masker, line string) string {
-	if f.linesLeft > 0 {
-		f.linesLeft--
-		return mask
-	}
-
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
-	valueAt, value := m.literals.find(plain)
+	hasMoreLines := assignsDocument.MatchString(plain)
 	switch {
 	case f.isRestricted:
 		prompt := leadingPrompt.FindString(masked)
 		masked = prompt + m.keepVocabulary(masked[len(prompt):])
-	case isEcho:
-	case valueAt >= 0:
-		masked = plain[:valueAt] + m.keepVocabulary(plain[valueAt:])
-	default:
-		masked = line
+	case !isEcho && !hasMoreLines:
+		masked, hasMoreLines = m.maskSettings(line)
 	}
 	if f.followsEcho && !isEcho && !commandOrMessage.MatchString(masked) { // a value may consist of common words and numbers
 		return mask
 	}
 
-	*f = echoFilter{
-		isRestricted: f.isRestricted || isEcho || value.isOpen || assignsDocument.MatchString(plain),
-		followsEcho:  isEcho,
-		linesLeft:    value.lines,
-	}
+	f.isRestricted = f.isRestricted || isEcho || hasMoreLines
+	f.followsEcho = isEcho
 	return masked
 }
 

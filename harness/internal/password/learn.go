@@ -29,7 +29,7 @@ func (m *Masker) KeepVisible(names ...string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.public = append(m.public, names...)
-	m.vocabulary().Learn(names...)
+	m.vocabulary.Add(names...)
 }
 
 // LearnFile remembers the values that Redact would replace in a file, the tokens in its URLs, and the values of the variables
@@ -43,7 +43,7 @@ func (m *Masker) LearnFile(path, text string) {
 
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
-	m.learnShellFile(f.text)
+	m.learnIfShell(f.text)
 	m.learnTracing(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
@@ -60,11 +60,11 @@ func (m *Masker) LearnFile(path, text string) {
 	m.learnLiterals(f, append(f.literalSecrets(), inURLs...))
 }
 
-// learnShellFile learns from a file that may be a script or have settings. Each line of a key or of a list would parse as a
+// learnIfShell learns from a file that may be a script or have settings. Each line of a key or of a list would parse as a
 // command, so only a file with #! has commands.
-func (m *Masker) learnShellFile(text string) {
+func (m *Masker) learnIfShell(text string) {
 	if strings.HasPrefix(text, "#!") {
-		m.keepCommand(text)
+		m.KeepCommand(text)
 	}
 	m.learnSettings(text)
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 )
 
 // mask is the text that replaces a password.
@@ -32,8 +32,10 @@ type Masker struct {
 
 	prompts  prompts
 	mayTrace bool // a script turns on `set -x`
-	literals literalValues
-	words    *withhold.Filter // see vocabulary
+	settings fileSettings
+	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
+	// commands, and the variables, paths and servers in the user's files.
+	vocabulary allowlist.List
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
@@ -46,7 +48,7 @@ type Masker struct {
 func (m *Masker) Learn(script string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.learnShellFile(script)
+	m.learnIfShell(script)
 	m.learn(script)
 }
 
@@ -62,7 +64,7 @@ func (m *Masker) Command(script string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if _, isKnown := m.searched[script]; !isKnown {
-		m.keepCommand(script)
+		m.KeepCommand(script)
 	}
 	return m.replaceSpans(script, m.learn(script))
 }

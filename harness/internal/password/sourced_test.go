@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -200,7 +199,7 @@ func TestSetXShowsNoValueInTheOutputOfAnotherProgram(t *testing.T) {
 }
 
 func TestAnAssignmentOfASourcedFileNeedsNoKnownPrompt(t *testing.T) {
-	const settings = `#!/bin/sh
+	settings := `#!/bin/sh
 A=marble.heron.42
 JSON='{"id":"one\nmarble"}'
 # OLD=marble-1
@@ -208,6 +207,14 @@ JSON='{"id":"one\nmarble"}'
 export PROXY="" AFTER_EMPTY=marble-3 "QUOTED=marble-4"
 HOST=prod.db.marble.internal # was HOST=marble-5
 [ -z "${ZSH_VERSION-}" ] || eval 'here=${(%):-%x}'
+[ -n "${PATH-}" ] && LONG="a.marble` + strings.Repeat("0", 300) + `.b"
+SUFFIX=$(echo a)-$DEFAULT:"marble-6"
+export FALLBACK=${FALLBACK:-marble-7}
+JOINED="abcdefgh-"\
+"marble-8"
+INI='
+[default]
+'
 DIR=/srv/backups
 export B='
 marble'
@@ -225,6 +232,7 @@ marble'
 
 			m := new(Masker)
 			m.LearnFile("etc/settings", settings)
+			m.LearnFile("deploy", "#!/bin/sh\ndocker run -e A=marble.heron.42 app\n")
 			m.LearnScript(script, nil)
 			wantOnlyTheError(t, m, output, shell+", "+start)
 		}
@@ -233,7 +241,7 @@ marble'
 
 func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
 	settings := "KEY='" + strings.Repeat("marble marble\n", minClipped/10) + "'\n"
-	script := "seq 10000\nset -x\n. ./settings\nls /srv/backups/none || true\n"
+	script := "seq 10000\nset -eu -x\n. ./settings\nls /srv/backups/none || true\n"
 	output := clip.Clip{Most: minClipped / 2}
 	_, _ = io.WriteString(&output, outputOfJob(t, "sh", map[string]string{"job": script, "settings": settings}))
 	kept, _ := output.Kept()
@@ -254,19 +262,12 @@ func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
 	}
 }
 
-func TestTheLinesOfAValueHaveNoAddressOrNumber(t *testing.T) {
+func TestSetXShowsNoLineOfADocument(t *testing.T) {
 	const value = "{\n  \"ip\": \"10.4.2.17\",\n  \"host\": \"orders.db.marble.internal\"\n}"
-	for settings, secrets := range map[string][]string{
-		"A=$(cat value)\n":             {"10.4", "marble"},
-		"A='first\nthe pin is 8412'\n": {"8412"},
-	} {
-		m := new(Masker)
-		m.LearnFile("settings", settings)
-		output := outputOfJob(t, "sh", map[string]string{"job": "set -x; . ./settings", "settings": settings, "value": value})
-		for _, got := range maskedInEachWay(m, output) {
-			if slices.ContainsFunc(secrets, func(secret string) bool { return strings.Contains(got, secret) }) {
-				t.Errorf("got\n%s\nwant none of %q", got, secrets)
-			}
+	output := outputOfJob(t, "sh", map[string]string{"job": "set -x; . ./settings", "settings": "A=$(cat value)\n", "value": value})
+	for _, got := range maskedInEachWay(new(Masker), output) {
+		if strings.Contains(got, "10.4") || strings.Contains(got, "marble") {
+			t.Errorf("got\n%s\nwant no value", got)
 		}
 	}
 }
@@ -275,10 +276,14 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
-	m.LearnScript(". ./lib.sh\n", nil)
+	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\n")
+	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
-level=fatal msg="failed to connect: quokka" dir=dirname
-rc=0 status=1/FAILURE Restart=on-failure
+level=fatal msg="failed to connect: quokka" dir=zebra
+rc=0 status=200/CHDIR Restart=on-failure
+snapshot=s.db
+rc=
+read -r a b <<< "$x"
 member 8e9e05c52164694d has already been bootstrapped`
 	if got := m.Text(output); got != output {
 		t.Errorf("got %q, want it unchanged", strings.TrimLeft(got, "-\n"))

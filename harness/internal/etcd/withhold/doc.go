@@ -4,10 +4,6 @@
 // next command. A search for the snapshot's values would miss most of these forms. So a Filter works the other way round: it
 // keeps only words that are known from another source, and replaces all others.
 //
-// There are two such sources. words.txt has the usual words in the messages of etcd, the shell, systemd, Docker and Ansible,
-// because a drill reads these messages to name the cause of a failure; New adds the errors of system calls. And the caller
-// teaches the Filter the texts that it stores anyway, such as the runbook.
-//
-// A value still gets through if it consists of known words, such as "true". So do up to three short numbers or letters beside a
-// known word, if no unknown word is next to them.
+// There are two such sources. Package allowlist has the usual words of messages. And the caller teaches the Filter the texts that
+// it stores anyway, such as the runbook.
 package withhold

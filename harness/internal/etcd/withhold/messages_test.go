@@ -22,7 +22,7 @@ var judgingPackages = []string{"harness", "harness/check", "harness/drill/intern
 // phrase tells a message from a name or a path.
 var phrase = regexp.MustCompile(`(?i)[a-z]{2} [a-z]`)
 
-// If this test fails, add the missing words to words.txt.
+// If this test fails, add the missing words to words.txt in package allowlist.
 func TestMessagesThatJudgingMatchesAreKept(t *testing.T) {
 	f := withhold.New()
 	for _, dir := range judgingPackages {
