@@ -57,7 +57,7 @@ func (m *Masker) mayHaveClippedValue(output string) bool {
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || m.settings.words != nil
+	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || len(m.settings.variables) > 0
 	if !mayHaveEcho && !f.isRestricted {
 		return output
 	}
@@ -99,7 +99,7 @@ func (m *Masker) maskEcho(line string) (masked string, isEcho bool) {
 	if at := m.prompts.find(line); at >= 0 {
 		command = line[at:]
 		visible = line[:at] + hasValues.FindString(command)
-	} else {
+	} else if !strings.HasPrefix(line, "+  ") { // an indented line of a diff
 		_, command, _ = strings.Cut(line, " ")
 		visible = echoedValue.FindString(line)
 	}

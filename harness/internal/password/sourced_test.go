@@ -210,6 +210,10 @@ HOST=prod.db.marble.internal # was HOST=marble-5
 [ -n "${PATH-}" ] && LONG="a.marble` + strings.Repeat("0", 300) + `.b"
 SUFFIX=$(echo a)-$DEFAULT:"marble-6"
 export FALLBACK=${FALLBACK:-marble-7}
+case prod in prod) BY_CASE=marble-9 ;; esac
+false || { IN_GROUP=marble-10; }
+ENCODED='abcdefgh
+marbleOQ=='
 JOINED="abcdefgh-"\
 "marble-8"
 INI='
@@ -235,6 +239,11 @@ marble'
 			m.LearnFile("deploy", "#!/bin/sh\ndocker run -e A=marble.heron.42 app\n")
 			m.LearnScript(script, nil)
 			wantOnlyTheError(t, m, output, shell+", "+start)
+			for line := range strings.Lines(output) { // without the help of an earlier value that has several lines
+				if got := m.Text(line); strings.Contains(line, "=marble") && strings.Contains(got, "marble") {
+					t.Errorf("%s, %s: got %q, want no value", shell, start, got)
+				}
+			}
 		}
 	}
 }
@@ -276,6 +285,7 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
+	m.LearnFile("restore", "DATA_DIR=/var/lib/etcd # don't change\nport=2379; printf 'done\\n'\nout=$(ssh m1 '\nls')\n")
 	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
@@ -283,6 +293,10 @@ level=fatal msg="failed to connect: quokka" dir=zebra
 rc=0 status=200/CHDIR Restart=on-failure
 snapshot=s.db
 rc=
+out=
+port=2379
+DATA_DIR=/var/lib/etcd
++    - --initial-cluster=m1=https://m1:2380
 read -r a b <<< "$x"
 member 8e9e05c52164694d has already been bootstrapped`
 	if got := m.Text(output); got != output {
@@ -298,6 +312,16 @@ func TestFilesAndUnitsStayInAnErrorAfterAValue(t *testing.T) {
 	} {
 		if got, want := new(Masker).Text("+ B=one\n"+message), "+ B=***\n"+message; got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
+	for _, line := range []string{"HEADER='Basic marbleXNlcg=='", "DB_PASSWORD='Xy7;marble9Kq2=Qz'", "NOTIFY=pbul://o.marble"} {
+		m := new(Masker)
+		m.LearnFile(".env", line+"\n")
+		if got := m.Text(line + "\n" + strings.ReplaceAll(line, "'", "")); strings.Contains(got, "marble") {
+			t.Errorf("got %q, want no value", got)
 		}
 	}
 }

@@ -73,8 +73,8 @@ func (t *trace) ownOutput(printed []byte) []byte {
 	return []byte(t.echo.Part(string(printed)))
 }
 
-// hiddenEcho keeps `set -x` from printing the values in a sourced command that runs no program. The masking of all output cannot
-// do that, because an echo such as [[ -n VALUE ]] has no assignment.
+// hiddenEcho keeps `set -x` from printing the values in a sourced command that runs no program. Unlike the masking of all output,
+// it knows where the echo ends, and needs no known prompt.
 type hiddenEcho struct {
 	command  string // as written, without its values; "" if no such command runs
 	isEchoed bool   // the echo has begun. It may have several lines.
