@@ -36,6 +36,7 @@ var (
 // as the next command. So the filter does not look for the end of a value. It keeps only the vocabulary in the rest of the output.
 type echoFilter struct {
 	isRestricted bool // a value has begun, so only the vocabulary is kept
+	afterSetting bool // one of the fileSettings has been printed, so their words are masked
 	followsEcho  bool // no commandOrMessage has followed the last echo
 }
 
@@ -76,20 +77,27 @@ func (f *echoFilter) apply(m *Masker, output string) string {
 func (f *echoFilter) line(m *Masker, line string) string {
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
-	hasMoreLines := assignsDocument.MatchString(plain)
+	valueAt := m.settings.valueIn(plain)
 	switch {
 	case f.isRestricted:
 		prompt := leadingPrompt.FindString(masked)
 		masked = prompt + m.keepVocabulary(masked[len(prompt):])
-	case !isEcho && !hasMoreLines:
-		masked, hasMoreLines = m.maskSettings(line)
+	case isEcho:
+	case f.afterSetting:
+		masked = m.maskSettings(plain)
+	case valueAt >= 0:
+		masked = plain[:valueAt] + m.maskSettings(plain[valueAt:])
 	}
 	if f.followsEcho && !isEcho && !commandOrMessage.MatchString(masked) { // a value may consist of common words and numbers
 		return mask
 	}
 
-	f.isRestricted = f.isRestricted || isEcho || hasMoreLines
+	f.isRestricted = f.isRestricted || isEcho || assignsDocument.MatchString(plain)
+	f.afterSetting = f.afterSetting || valueAt >= 0
 	f.followsEcho = isEcho
+	if masked == plain {
+		return line
+	}
 	return masked
 }
 

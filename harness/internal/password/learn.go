@@ -44,6 +44,7 @@ func (m *Masker) LearnFile(path, text string) {
 	m.learnPrivateKeys(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	m.learnIfShell(f.text)
+	m.learnUnquotedValues(f)
 	m.learnTracing(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {

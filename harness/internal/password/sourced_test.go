@@ -286,6 +286,7 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
 	m.LearnFile("restore", "DATA_DIR=/var/lib/etcd # don't change\nport=2379; printf 'done\\n'\nout=$(ssh m1 '\nls')\n")
+	m.LearnFile("settings", "CLUSTER=\"m1=https://10.0.0.1:2380,\\\nm2=https://10.0.0.2:2380\"\nmembers=(\n  alpha\n)\nhost=$1-etcd\n")
 	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
@@ -294,6 +295,8 @@ rc=0 status=200/CHDIR Restart=on-failure
 snapshot=s.db
 rc=
 out=
+members=
+host=n7-etcd lookup zebra-etcd: no such host
 port=2379
 DATA_DIR=/var/lib/etcd
 +    - --initial-cluster=m1=https://m1:2380
@@ -317,12 +320,29 @@ func TestFilesAndUnitsStayInAnErrorAfterAValue(t *testing.T) {
 }
 
 func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
-	for _, line := range []string{"HEADER='Basic marbleXNlcg=='", "DB_PASSWORD='Xy7;marble9Kq2=Qz'", "NOTIFY=pbul://o.marble"} {
+	for _, setting := range []string{
+		"HEADER='Basic marbleXNlcg=='", "DB_PASSWORD='Xy7;marble9Kq2=Qz'", "NOTIFY=pbul://o.marble", `A="${A:-"Splunk marble"}"`,
+		"A=`echo marble`", "true&&A=marble", "for i in 1; do A=marble; done", "DB_PASSWORD=grafana\ngrafana_id=marble",
+		"HOOKS=(\"$(hostname)\"\n  marble\n)", "A=\\\nmarble",
+	} {
 		m := new(Masker)
-		m.LearnFile(".env", line+"\n")
-		if got := m.Text(line + "\n" + strings.ReplaceAll(line, "'", "")); strings.Contains(got, "marble") {
-			t.Errorf("got %q, want no value", got)
+		m.LearnFile(".env", setting+"\n")
+		for _, printed := range []string{setting, strings.ReplaceAll(setting, "'", ""), "Loading..." + setting, ".env:1:" + setting} {
+			if got := m.Text(printed); strings.Contains(got, "marble") {
+				t.Errorf("got %q, want no value", got)
+			}
 		}
+	}
+}
+
+// Docker Compose needs no quotes, but a shell runs the rest of such a value as a command.
+func TestAnUnquotedValueIsNotShownAsACommand(t *testing.T) {
+	const settings = "A=Xy7k&marble9Kq\nB=abcd marbleq efgh\n"
+	const script = ". ./.env\nwait\nls /srv/backups/none || true\n"
+	for _, shell := range []string{"bash", "sh"} {
+		m := new(Masker)
+		m.LearnFile("runbooks/.env", settings)
+		wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, ".env": settings}), shell)
 	}
 }
 

@@ -24,10 +24,10 @@ func (s *Stream) NextCommand() { s.echo = echoFilter{} }
 
 // Part masks a part of the output that is stored by itself, if it may continue a value.
 func (s *Stream) Part(text string) string {
-	if !s.echo.isRestricted {
+	if !s.echo.isRestricted && !s.echo.afterSetting {
 		return text
 	}
-	return s.Masker.textAfter(&echoFilter{isRestricted: true}, text)
+	return s.Masker.textAfter(&echoFilter{isRestricted: s.echo.isRestricted, afterSetting: s.echo.afterSetting}, text)
 }
 
 // Line is like Masker.Text for the next line. It also masks a private key or an echoed value that began on an earlier line.

@@ -29,6 +29,9 @@ var usual = sync.OnceValue(func() map[string]bool {
 	return words
 })
 
+// IsUsual reports whether a word is one of the usual words of messages.
+func IsUsual(word string) bool { return usual()[normalized(word)] }
+
 // systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
 func systemErrors() (texts []string) {
 	const last = 132 // ERFKILL of Linux
