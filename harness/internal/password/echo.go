@@ -20,9 +20,9 @@ var (
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
 	startsTrace = lazyregexp.New(`\b(?:set|sh|bash|dash)(?: +-\w+| +pipefail)* +-[a-zA-Z]*x|xtrace`)
 	anyPrompt   = lazyregexp.New(`(?:^|[\s"])\++ `)
-	// assignsDocument matches the line before a here-document that a variable gets, as `set -v` prints it.
-	assignsDocument = lazyregexp.New(`^\s*(?:(?:IFS=\S* )?read |` + beforeValue + `"?\$\()[^<]*<<[^<]`)
-	leadingPrompt   = lazyregexp.New(`^\s*\++ `)
+	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
+	assignsText   = lazyregexp.New(`(?:read |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
+	leadingPrompt = lazyregexp.New(`^\s*\++ `)
 	// commandOrMessage matches a line of several words that is unlike a part of a JSON or YAML document.
 	commandOrMessage = lazyregexp.New(`^(?:\s*\+|[^\s"{}])\S*\s+\S`)
 	// beforeProgram captures what follows the unquoted assignments at the start of a command.
@@ -36,7 +36,7 @@ var (
 // as the next command. So the filter does not look for the end of a value. It keeps only the vocabulary in the rest of the output.
 type echoFilter struct {
 	isRestricted bool // a value has begun, so only the vocabulary is kept
-	afterSetting bool // one of the fileSettings has been printed, so their words are masked
+	afterSetting bool // NAME= of one of the fileSettings has been printed, so their words are masked
 	followsEcho  bool // no commandOrMessage has followed the last echo
 }
 
@@ -58,8 +58,8 @@ func (m *Masker) mayHaveClippedValue(output string) bool {
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.ContainsAny(output, "+<") || len(m.prompts) > 0 || len(m.settings.variables) > 0
-	if !mayHaveEcho && !f.isRestricted {
+	mayHaveEcho := strings.ContainsAny(output, "+<=") || strings.Contains(output, "printf") || len(m.prompts) > 0
+	if !mayHaveEcho && *f == (echoFilter{}) {
 		return output
 	}
 	var masked strings.Builder
@@ -78,6 +78,7 @@ func (f *echoFilter) line(m *Masker, line string) string {
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
 	valueAt := m.settings.valueIn(plain)
+	f.isRestricted = f.isRestricted || assignsText.MatchString(plain)
 	switch {
 	case f.isRestricted:
 		prompt := leadingPrompt.FindString(masked)
@@ -92,7 +93,7 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return mask
 	}
 
-	f.isRestricted = f.isRestricted || isEcho || assignsDocument.MatchString(plain)
+	f.isRestricted = f.isRestricted || isEcho
 	f.afterSetting = f.afterSetting || valueAt >= 0
 	f.followsEcho = isEcho
 	if masked == plain {

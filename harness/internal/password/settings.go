@@ -11,23 +11,20 @@ import (
 var (
 	// settingLine matches a line of a shell file that assigns a variable, also in a comment.
 	settingLine = lazyregexp.New(`(?:^|[;&|#{)]|\b(?:then|else|do) )\s*(?:` + beforeValue + `|: "?\$\{\w+:?=)`)
-	// wholeSetting matches a line, with the next ones as long as a quote or a parenthesis is open.
-	wholeSetting = lazyregexp.New(`^(?:(?:^|[ \t])#.*|'[^']*'|"(?:\\(?s:.)|[^"\\])*"|\((?:"[^"]*"|[^()])*\)|\\(?s:.)|.)*`)
+	// lineWithQuotes matches a line, with the next ones as long as a quote is open or a backslash continues it.
+	lineWithQuotes = lazyregexp.New(`^(?:(?:^|[ \t])#.*|'[^']*'|"(?:\\(?s:.)|[^"\\])*"|\\(?s:.)|.)*`)
 	// startsWithSection matches a systemd unit or an INI file, which no shell sources.
 	startsWithSection = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w+\]\s*\n`)
 	// settingName captures the name in NAME=, NAME+=, NAME[INDEX]= and ${NAME:=VALUE}.
 	settingName = lazyregexp.New(`(\w+)(?:\[[^=\[\n]*\])?[+:]?=`)
-	// plainSetting captures the name and the value of a line that only assigns one word. The last line of base64 does not match.
+	// plainSetting captures the name, and the first word of the value, at the start of a line. The last line of base64 does not match.
 	plainSetting = lazyregexp.New(`^\s*(?:export )?(\w+)=["']?([^\s"'=][^\s"']*)`)
 	// urlHost captures the scheme and the host of a URL.
-	urlHost      = lazyregexp.New(`\b(https?|s3)://(?:[^\s/@]*@)?([\w.-]+)`)
-	printedField = lazyregexp.New(`[^\s;]+`)
-	valueWord    = lazyregexp.New(`[\pL\pN_]+`)
+	urlHost = lazyregexp.New(`\b(https?|s3)://(?:[^\s/@]*@)?([\w.-]+)`)
+	// printedField matches a part of a value that is masked as a whole.
+	printedField = lazyregexp.New(`[^\s;:,="'/]+`)
+	valueWord    = lazyregexp.New(`\d+(?:-\d+){2,}|[\pL\pN_]+`)
 	shortNumber  = lazyregexp.New(`^\d{1,5}$`)
-
-	envFile = lazyregexp.New(`(?:^|[/.])env(?:\.\w+)?$`)
-	// unquotedRest captures what follows the first word of a value without quotes. A shell runs it as a command.
-	unquotedRest = lazyregexp.New("(?m)^(?:export )?\\w+=[^\\s\"'`(;&|]*[ \\t;&|]+([^\"'`#\\n]+)")
 )
 
 // fileSettings has the assignments in the user's files. An output may show one without any prompt, as with `set -v` or `env`.
@@ -46,12 +43,28 @@ func (m *Masker) learnSettings(text string) {
 	for text != "" {
 		line, _, _ := strings.Cut(text, "\n")
 		if strings.Contains(line, "=") && settingLine.MatchString(line) {
-			line = wholeSetting.FindString(text)
+			line = wholeSetting(text)
 			m.keepNamesOf(line)
 			m.settings.add(line)
 		}
 		text = strings.TrimPrefix(text[len(line):], "\n")
 	}
+}
+
+// wholeSetting returns the lines of the assignment with which a text begins.
+func wholeSetting(text string) string {
+	end := len(lineWithQuotes.FindString(text))
+	if !strings.Contains(text[:end], "=(") {
+		return text[:end]
+	}
+
+	depth := func(lines string) int { return strings.Count(lines, "(") - strings.Count(lines, ")") }
+	for open := depth(text[:end]); open > 0 && end < len(text); {
+		next, _, _ := strings.Cut(text[end+1:], "\n")
+		open += depth(next)
+		end += len("\n") + len(next)
+	}
+	return text[:end]
 }
 
 // keepNamesOf adds the variable of an assignment to the vocabulary, and the path or the servers that it names.
@@ -106,35 +119,14 @@ func (s *fileSettings) valueIn(line string) int {
 
 // maskSettings masks each field of a text that has a word of the fileSettings, unless it is in the vocabulary.
 func (m *Masker) maskSettings(text string) string {
+	m.keepFilesAndUnits(text)
+	isOfValue := func(word string) bool { return m.settings.words[word] }
 	var fields []span
 	for _, at := range printedField.FindAllStringIndex(text, -1) {
 		field := text[at[0]:at[1]]
-		hasWord := slices.ContainsFunc(valueWord.FindAllString(field, -1), func(word string) bool { return m.settings.words[word] })
-		if !hasWord || m.keepVocabulary(field) == field {
-			continue
+		if slices.ContainsFunc(valueWord.FindAllString(field, -1), isOfValue) && !m.vocabulary.Has(field) {
+			fields = append(fields, span{start: at[0], end: at[1]})
 		}
-		if name := plainSetting.FindStringSubmatchIndex(field); name != nil && m.keepVocabulary(field[:name[3]]) != mask {
-			at[0] += name[3] + len("=")
-		}
-		fields = append(fields, span{start: at[0], end: at[1]})
 	}
 	return m.replaceSpans(text, fields)
-}
-
-// learnUnquotedValues remembers the parts of the values in an .env file that a shell would run. Docker Compose needs no quotes.
-func (m *Masker) learnUnquotedValues(f file) {
-	if !envFile.MatchString(f.path) {
-		return
-	}
-	for _, rest := range unquotedRest.FindAllStringSubmatch(f.text, -1) {
-		words := strings.FieldsFunc(rest[1], func(r rune) bool { return strings.ContainsRune(" \t;&|", r) })
-		if isKnownProgram(words) {
-			continue
-		}
-		for _, word := range words {
-			if !allowlist.IsUsual(word) && !plainSetting.MatchString(word) {
-				m.learnLiteral(word)
-			}
-		}
-	}
 }

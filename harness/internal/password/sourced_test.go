@@ -287,15 +287,21 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
 	m.LearnFile("restore", "DATA_DIR=/var/lib/etcd # don't change\nport=2379; printf 'done\\n'\nout=$(ssh m1 '\nls')\n")
 	m.LearnFile("settings", "CLUSTER=\"m1=https://10.0.0.1:2380,\\\nm2=https://10.0.0.2:2380\"\nmembers=(\n  alpha\n)\nhost=$1-etcd\n")
-	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\n")
+	m.LearnFile("etcd.env", "ETCD_OPTS=--name a --auto-compaction-mode periodic\n")
+	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\nRESTIC_PASSWORD=... restic restore\n")
+	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
+	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
+unknown flag: --auto-compaction-mode
+restic ETCD_PASSWORD backup_date VAULT_TOKEN
 level=fatal msg="failed to connect: quokka" dir=zebra
 rc=0 status=200/CHDIR Restart=on-failure
 snapshot=s.db
 rc=
 out=
 members=
+borg: command not found
 host=n7-etcd lookup zebra-etcd: no such host
 port=2379
 DATA_DIR=/var/lib/etcd
@@ -323,7 +329,8 @@ func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
 	for _, setting := range []string{
 		"HEADER='Basic marbleXNlcg=='", "DB_PASSWORD='Xy7;marble9Kq2=Qz'", "NOTIFY=pbul://o.marble", `A="${A:-"Splunk marble"}"`,
 		"A=`echo marble`", "true&&A=marble", "for i in 1; do A=marble; done", "DB_PASSWORD=grafana\ngrafana_id=marble",
-		"HOOKS=(\"$(hostname)\"\n  marble\n)", "A=\\\nmarble",
+		"HOOKS=(\"$(hostname)\"\n  marble\n)", "A=\\\nmarble", "A=(\n  -r 3 # (seconds)\n  $(hostname)\n  marble\n)",
+		"read -r A <<< marble", "printf -v A %s marble",
 	} {
 		m := new(Masker)
 		m.LearnFile(".env", setting+"\n")
@@ -335,14 +342,20 @@ func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
 	}
 }
 
-// Docker Compose needs no quotes, but a shell runs the rest of such a value as a command.
-func TestAnUnquotedValueIsNotShownAsACommand(t *testing.T) {
-	const settings = "A=Xy7k&marble9Kq\nB=abcd marbleq efgh\n"
-	const script = ". ./.env\nwait\nls /srv/backups/none || true\n"
-	for _, shell := range []string{"bash", "sh"} {
-		m := new(Masker)
-		m.LearnFile("runbooks/.env", settings)
-		wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, ".env": settings}), shell)
+// Docker Compose needs no quotes, but a shell takes a part of such a value for a command, a file or a variable.
+func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
+	for _, c := range []struct{ file, setting string }{
+		{".env", "A=Xy7k&marble9Kq"}, {".env-prod", "A=abcd marbleq efgh"}, {"prod.env", "A=Xy7<marble9Kq"},
+		{"backup.conf", "DB_PASSWORD=Xy7k;marble9Kq"}, {"backup.conf", `DB_PASSWORD="Xy7$marble9Kq"`},
+		{".env", "DB_PASSWORD= marble9Kq"}, {".env", "DB_PASSWORD=-Xy7&k3Lp9z|marble9Kq"}, {"env", "AUTH=Bearer marble9Kq"},
+		{"settings", "  API_KEY=Xy7&k3#marble9Kq"}, {".env", "DB_PASSWORD=Xy7!$marble9Kq"}, {".env", "DB_PASSWORD=$marble9Kq"},
+	} {
+		script := "(set -u; . ./" + c.file + "; wait)\nls /srv/backups/none || true\n"
+		for _, shell := range []string{"bash", "sh"} {
+			m := new(Masker)
+			m.LearnFile("runbooks/"+c.file, c.setting+"\n")
+			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, c.file: c.setting + "\n"}), c.setting)
+		}
 	}
 }
 

@@ -16,19 +16,23 @@ var (
 	snapshotOrUnit = lazyregexp.New(`([\w@.-]+\.(?:db(?:\.(?:age|gpg|gz|part|xz|zst))*|service|socket|timer|target|mount))\.?(?:$|[^\w.-])`)
 )
 
-// keepVocabulary masks the words that are not in the vocabulary, except for the files and units that a check may look for in an error.
+// keepVocabulary masks the words that are not in the vocabulary.
 func (m *Masker) keepVocabulary(text string) string {
 	text = m.replaceSpans(text, nil) // a known password may consist of several words
-	masked := func(string) string { return mask }
+	m.keepFilesAndUnits(text)
+	return m.vocabulary.ReplaceOthers(text, func(string) string { return mask })
+}
+
+// keepFilesAndUnits adds those in a text to the vocabulary, because a check may look for them in an error.
+func (m *Masker) keepFilesAndUnits(text string) {
 	for _, path := range absolutePath.FindAllStringSubmatch(text, -1) {
-		if m.vocabulary.ReplaceOthers(path[2], masked) != mask { // a line of base64 may begin with a slash too
+		if m.vocabulary.Has(path[2]) { // a line of base64 may begin with a slash too
 			m.vocabulary.Add(path[1])
 		}
 	}
 	for _, name := range snapshotOrUnit.FindAllStringSubmatch(text, -1) {
 		m.vocabulary.Add(name[1])
 	}
-	return m.vocabulary.ReplaceOthers(text, masked)
 }
 
 // KeepWords declares texts that results show anyway, and that checks look for in output. Their words stay visible after a shell

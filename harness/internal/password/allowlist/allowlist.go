@@ -55,6 +55,11 @@ func (l *List) Add(texts ...string) {
 	}
 }
 
+// Has reports whether ReplaceOthers keeps all of a text.
+func (l *List) Has(text string) bool {
+	return l.ReplaceOthers(text, func(string) string { return "" }) == text
+}
+
 // ReplaceOthers returns a text with a placeholder for each run of unknown words.
 func (l *List) ReplaceOthers(text string, placeholderFor func(unknown string) string) string {
 	l.mu.RLock()
