@@ -18,10 +18,10 @@ var (
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
-	startsTrace = lazyregexp.New(`\b(?:set|sh|bash|dash)(?: +-\w+| +pipefail)* +-[a-zA-Z]*x|xtrace`)
+	startsTrace = lazyregexp.New(`\b(?:set|sh|bash|dash)(?: +-\w+| +pipefail)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
 	anyPrompt   = lazyregexp.New(`(?:^|[\s"])\++ `)
 	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
-	assignsText   = lazyregexp.New(`(?:read |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
+	assignsText   = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
 	leadingPrompt = lazyregexp.New(`^\s*\++ `)
 	// commandOrMessage matches a line of several words that is unlike a part of a JSON or YAML document.
 	commandOrMessage = lazyregexp.New(`^(?:\s*\+|[^\s"{}])\S*\s+\S`)
@@ -43,7 +43,7 @@ type echoFilter struct {
 // minClipped is less than the bytes that a drill keeps of an output whose middle or beginning it omits.
 const minClipped = 15 << 10
 
-// learnTracing notes whether a script turns on `set -x`, and with which prompt.
+// learnTracing notes whether a script turns on `set -x` or `set -v`, and with which prompt.
 func (m *Masker) learnTracing(script string) {
 	m.mayTrace = m.mayTrace || startsTrace.MatchString(script)
 	m.prompts.learn(script)
@@ -58,7 +58,7 @@ func (m *Masker) mayHaveClippedValue(output string) bool {
 
 // apply masks the next lines of an output.
 func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.ContainsAny(output, "+<=") || strings.Contains(output, "printf") || len(m.prompts) > 0
+	mayHaveEcho := strings.ContainsAny(output, "+=") || m.mayTrace || len(m.prompts) > 0
 	if !mayHaveEcho && *f == (echoFilter{}) {
 		return output
 	}
@@ -78,7 +78,7 @@ func (f *echoFilter) line(m *Masker, line string) string {
 	plain := colour.ReplaceAllString(line, "")
 	masked, isEcho := m.maskEcho(plain)
 	valueAt := m.settings.valueIn(plain)
-	f.isRestricted = f.isRestricted || assignsText.MatchString(plain)
+	f.isRestricted = f.isRestricted || (m.mayTrace && assignsText.MatchString(plain))
 	switch {
 	case f.isRestricted:
 		prompt := leadingPrompt.FindString(masked)

@@ -31,7 +31,7 @@ type Masker struct {
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
 	prompts  prompts
-	mayTrace bool // a script turns on `set -x`
+	mayTrace bool // a script turns on `set -x` or `set -v`
 	settings fileSettings
 	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
 	// commands, and the variables, paths and servers in the user's files.

@@ -12,7 +12,8 @@ var (
 	// settingLine matches a line of a shell file that assigns a variable, also in a comment.
 	settingLine = lazyregexp.New(`(?:^|[;&|#{)]|\b(?:then|else|do) )\s*(?:` + beforeValue + `|: "?\$\{\w+:?=)`)
 	// lineWithQuotes matches a line, with the next ones as long as a quote is open or a backslash continues it.
-	lineWithQuotes = lazyregexp.New(`^(?:(?:^|[ \t])#.*|'[^']*'|"(?:\\(?s:.)|[^"\\])*"|\\(?s:.)|.)*`)
+	lineWithQuotes  = lazyregexp.New(`^(?:(?:^|[ \t])#.*|'[^']*'|"(?:\\(?s:.)|[^"\\])*"|\\(?s:.)|.)*`)
+	commentOrString = lazyregexp.New(`(?:^|\s)#.*|'[^']*'|"[^"]*"`)
 	// startsWithSection matches a systemd unit or an INI file, which no shell sources.
 	startsWithSection = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w+\]\s*\n`)
 	// settingName captures the name in NAME=, NAME+=, NAME[INDEX]= and ${NAME:=VALUE}.
@@ -54,11 +55,14 @@ func (m *Masker) learnSettings(text string) {
 // wholeSetting returns the lines of the assignment with which a text begins.
 func wholeSetting(text string) string {
 	end := len(lineWithQuotes.FindString(text))
-	if !strings.Contains(text[:end], "=(") {
+	if !strings.Contains(text[:end], "=(") && !strings.Contains(text[:end], "=$(") {
 		return text[:end]
 	}
 
-	depth := func(lines string) int { return strings.Count(lines, "(") - strings.Count(lines, ")") }
+	depth := func(lines string) int {
+		code := commentOrString.ReplaceAllString(lines, "")
+		return strings.Count(code, "(") - strings.Count(code, ")")
+	}
 	for open := depth(text[:end]); open > 0 && end < len(text); {
 		next, _, _ := strings.Cut(text[end+1:], "\n")
 		open += depth(next)

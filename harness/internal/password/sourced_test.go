@@ -266,7 +266,9 @@ func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
 	const script = "set -v\n. ./settings\nls /srv/backups/none || true\n"
 	for _, settings := range []string{"read -r A <<EOF\nmarble\nEOF\n", "A=$(cat <<EOF\nmarble\nEOF\n)\n"} {
 		for _, shell := range []string{"bash", "sh"} {
-			wantOnlyTheError(t, new(Masker), outputOfJob(t, shell, map[string]string{"job": script, "settings": settings}), shell)
+			m := new(Masker)
+			m.LearnScript(script, nil)
+			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, "settings": settings}), shell)
 		}
 	}
 }
@@ -289,12 +291,15 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m.LearnFile("settings", "CLUSTER=\"m1=https://10.0.0.1:2380,\\\nm2=https://10.0.0.2:2380\"\nmembers=(\n  alpha\n)\nhost=$1-etcd\n")
 	m.LearnFile("etcd.env", "ETCD_OPTS=--name a --auto-compaction-mode periodic\n")
 	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\nRESTIC_PASSWORD=... restic restore\n")
+	m.LearnFile("wrapper", "#!/bin/sh\nETCDCTL_API=3 ./etcd-restore.sh backup7\n")
+	m.LearnFile("environment", "no_proxy=localhost, 127.0.0.1\nSSH_OPTS=-q -l deploy\n")
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
-	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\n")
+	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
-restic ETCD_PASSWORD backup_date VAULT_TOKEN
+restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
+{"cmd": "printf -v now %s 1", "stderr": "yq4: command not found"}
 level=fatal msg="failed to connect: quokka" dir=zebra
 rc=0 status=200/CHDIR Restart=on-failure
 snapshot=s.db
@@ -330,9 +335,10 @@ func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
 		"HEADER='Basic marbleXNlcg=='", "DB_PASSWORD='Xy7;marble9Kq2=Qz'", "NOTIFY=pbul://o.marble", `A="${A:-"Splunk marble"}"`,
 		"A=`echo marble`", "true&&A=marble", "for i in 1; do A=marble; done", "DB_PASSWORD=grafana\ngrafana_id=marble",
 		"HOOKS=(\"$(hostname)\"\n  marble\n)", "A=\\\nmarble", "A=(\n  -r 3 # (seconds)\n  $(hostname)\n  marble\n)",
-		"read -r A <<< marble", "printf -v A %s marble",
+		"read -r A <<< marble", "printf -v A %s marble", "A=(\n  a # 1) first\n  marble\n)", "A=$(\n  echo marble\n)",
 	} {
 		m := new(Masker)
+		m.LearnScript("set -v", nil)
 		m.LearnFile(".env", setting+"\n")
 		for _, printed := range []string{setting, strings.ReplaceAll(setting, "'", ""), "Loading..." + setting, ".env:1:" + setting} {
 			if got := m.Text(printed); strings.Contains(got, "marble") {
@@ -349,6 +355,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{"backup.conf", "DB_PASSWORD=Xy7k;marble9Kq"}, {"backup.conf", `DB_PASSWORD="Xy7$marble9Kq"`},
 		{".env", "DB_PASSWORD= marble9Kq"}, {".env", "DB_PASSWORD=-Xy7&k3Lp9z|marble9Kq"}, {"env", "AUTH=Bearer marble9Kq"},
 		{"settings", "  API_KEY=Xy7&k3#marble9Kq"}, {".env", "DB_PASSWORD=Xy7!$marble9Kq"}, {".env", "DB_PASSWORD=$marble9Kq"},
+		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
+		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {
 		script := "(set -u; . ./" + c.file + "; wait)\nls /srv/backups/none || true\n"
 		for _, shell := range []string{"bash", "sh"} {
