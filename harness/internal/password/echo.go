@@ -18,7 +18,7 @@ var (
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
-	startsTrace = lazyregexp.New(`\b(?:set|sh|bash|dash)(?: +-\w+| +pipefail)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
+	startsTrace = lazyregexp.New(`(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
 	anyPrompt   = lazyregexp.New(`(?:^|[\s"])\++ `)
 	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
 	assignsText   = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)

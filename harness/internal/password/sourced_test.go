@@ -263,7 +263,7 @@ func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
 }
 
 func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
-	const script = "set -v\n. ./settings\nls /srv/backups/none || true\n"
+	const script = "set -o nounset -v\n. ./settings\nls /srv/backups/none || true\n"
 	for _, settings := range []string{"read -r A <<EOF\nmarble\nEOF\n", "A=$(cat <<EOF\nmarble\nEOF\n)\n"} {
 		for _, shell := range []string{"bash", "sh"} {
 			m := new(Masker)
@@ -293,12 +293,15 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m.LearnFile("README.md", "Look for code=exited, status=203/EXEC.\nRESTIC_PASSWORD=... restic restore\n")
 	m.LearnFile("wrapper", "#!/bin/sh\nETCDCTL_API=3 ./etcd-restore.sh backup7\n")
 	m.LearnFile("environment", "no_proxy=localhost, 127.0.0.1\nSSH_OPTS=-q -l deploy\n")
+	m.LearnFile("fstab", "LABEL=data /data ext4 noatime 0 2\n")
+	m.LearnFile("hosts.env", "SSH_USER=core@$node1\nPASS=0;FAILED=$((1))\nDEST=$S3Bucket/x\n")
+	m.LearnScript("./restore.sh -v", nil)
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
 	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
-restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
+ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
 {"cmd": "printf -v now %s 1", "stderr": "yq4: command not found"}
 level=fatal msg="failed to connect: quokka" dir=zebra
 rc=0 status=200/CHDIR Restart=on-failure
@@ -351,10 +354,13 @@ func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
 // Docker Compose needs no quotes, but a shell takes a part of such a value for a command, a file or a variable.
 func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 	for _, c := range []struct{ file, setting string }{
-		{".env", "A=Xy7k&marble9Kq"}, {".env-prod", "A=abcd marbleq efgh"}, {"prod.env", "A=Xy7<marble9Kq"},
+		{".env", "A=Xy7k&marble9Kq"}, {".env-prod", "SMTP_PASSWORD=abcd marbleq efgh"}, {"prod.env", "A=Xy7<marble9Kq"},
 		{"backup.conf", "DB_PASSWORD=Xy7k;marble9Kq"}, {"backup.conf", `DB_PASSWORD="Xy7$marble9Kq"`},
 		{".env", "DB_PASSWORD= marble9Kq"}, {".env", "DB_PASSWORD=-Xy7&k3Lp9z|marble9Kq"}, {"env", "AUTH=Bearer marble9Kq"},
 		{"settings", "  API_KEY=Xy7&k3#marble9Kq"}, {".env", "DB_PASSWORD=Xy7!$marble9Kq"}, {".env", "DB_PASSWORD=$marble9Kq"},
+		{".env", "AWS_SECRET_ACCESS_KEY= marbleXUtn/K7MDENG"}, {".env", "HDR=Bearer ya29.marble8fQ2xLp0Zr7TnW4"},
+		{".env", "DB_PASSWORD= Xy7&marble9Kq"}, {".env", `DB_PASSWORD="correct horse$marble"`}, {".env", "DB_PASSWORD=Xy7_$marble"},
+		{"settings", "#!/bin/sh\nreadonly URL=postgres://app:Xy7k&marble9Kq@db/app"}, {".env", "URL=postgres://app:Xy7$marble@db/app"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {

@@ -1,7 +1,6 @@
 package password
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
@@ -13,61 +12,76 @@ var (
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment.
 	onlySettings = lazyregexp.New(`^(?:[ \t]*(?:(?:#|(?:export )?\w+=).*)?(?:\n|$))*$`)
-	// envLine captures a name, the value up to its first blank, and the rest up to a comment.
-	envLine = lazyregexp.New(`(?m)^[ \t]*(?:export[ \t]+)?(\w+)=(\S*)(.*?)(?:[ \t]#.*)?$`)
+	// envLine captures a name, and its value up to a comment.
+	envLine = lazyregexp.New(`(?m)^[ \t]*(?:(?:export|readonly|declare -x)[ \t]+)?(\w+)=(.*?)(?:[ \t]#.*)?$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--|-\\w$|[(']|\"?(?:`|\\$[({]))")
-	// afterOperator matches a dollar sign or an operator, with the word after it.
-	afterOperator = lazyregexp.New("\\$\\w+|[;&|<>`][^;&|<>`$\"']+")
-	// notAPassword matches a flag, an assignment, a path and an address.
-	notAPassword = lazyregexp.New(`^-|^\w+=[^=]|[./:$"']`)
+	writtenForShell = lazyregexp.New("^(?:--|[(']|\"?(?:`|\\$[({]))")
+	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
+	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
+	// hasPassword matches NAME:PASSWORD, also in a URL.
+	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
+	anotherName = lazyregexp.New(`^\w+=(?:[^=]|$)`)
 )
 
 // maxShortParts limits the short parts that are remembered, because each takes a search of every output.
 const maxShortParts = 100
 
-// learnUnquotedValues remembers the parts of a value that a shell takes for a command, a file or a variable, and names in an error.
-// A file for Docker Compose needs no quotes. In a file that may have commands, only a variable named like a secret counts.
+// learnUnquotedValues remembers the parts of a password that a shell takes for a command, a file or a variable, and names in an
+// error. A file for Docker Compose needs no quotes.
+//
+// Such a word may also be a program or a variable that the drill must report as missing. So it counts only if it looks like a
+// password, or if a file of settings assigns it to a variable for a secret.
 func (m *Masker) learnUnquotedValues(f file) {
-	isScript := strings.HasPrefix(f.text, "#!")
-	hasSettings := envFile.MatchString(f.path) || (f.path != "" && !isScript && onlySettings.MatchString(f.text))
+	if f.path == "" || document.MatchString(f.path) {
+		return
+	}
+	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
 	for _, parts := range envLine.FindAllStringSubmatch(f.text, -1) {
 		name, value := parts[1], parts[2]
-		isSecret := m.kindOf(name) != none || meaningOf(name).isSecret
-		if writtenForShell.MatchString(value) || (!hasSettings && (!isSecret || strings.HasPrefix(strings.TrimPrefix(value, `"`), "$"))) {
+		if writtenForShell.MatchString(value) {
 			continue
 		}
-		m.learnParts(partsAfterOperators(value, isSecret))
-		if words := strings.Fields(parts[3]); hasSettings && !strings.Contains(value, `"`) && !isKnownProgram(words) {
-			m.learnParts(slices.DeleteFunc(words, notAPassword.MatchString))
+		if !hasSettings { // a command may follow
+			value, _, _ = strings.Cut(value, " ")
+		}
+
+		isSecret := hasSettings && m.isForSecret(name, value)
+		for _, word := range m.wordsSplitOff(name, value) {
+			fits := len(word) >= minLearned || len(m.short) < maxShortParts
+			if (isSecret || looksLikePassword(word)) && fits && !allowlist.IsUsual(word) {
+				m.learnLiteral(word)
+			}
 		}
 	}
 }
 
-// partsAfterOperators returns the words that a shell splits off a value. One after a dollar sign is usually meant as a variable,
-// unless it looks like a password or is inside one.
-func partsAfterOperators(value string, isSecret bool) (parts []string) {
+// looksLikePassword is LooksSecret for a part of a URL too.
+func looksLikePassword(word string) bool {
+	beforeHost, _, _ := strings.Cut(word, "@")
+	return LooksSecret(word) || LooksSecret(beforeHost)
+}
+
+// isForSecret reports whether a variable is named or used like a secret, or has a login with a password.
+func (m *Masker) isForSecret(name, value string) bool {
+	meaning := meaningOf(name)
+	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
+	return m.kindOf(name) == whole || meaning.isSecret || meaning.isKey || (isLogin && hasPassword.MatchString(value))
+}
+
+// wordsSplitOff returns the words of a value that a shell does not assign as they are, except for other assignments and for variables
+// in their usual places.
+func (m *Masker) wordsSplitOff(name, value string) (words []string) {
 	unquoted, isQuoted := strings.CutPrefix(value, `"`)
 	for _, at := range afterOperator.FindAllStringIndex(unquoted, -1) {
-		before := unquoted[:at[0]]
 		word := unquoted[at[0]+1 : at[1]]
+		isVariable := unquoted[at[0]] == '$'
 		switch {
-		case unquoted[at[0]] == '$':
-			isInside := before != "" && !strings.ContainsAny(before[len(before)-1:], ":/=_.-")
-			if LooksSecret(word) || (isSecret && isInside) {
-				parts = append(parts, word)
-			}
-		case !isQuoted && !plainSetting.MatchString(word):
-			parts = append(parts, word)
+		case !isVariable && (isQuoted || anotherName.MatchString(word)):
+		case isVariable && at[0] == 0 && (!m.isForSecret(name, value) || !LooksSecret(word)):
+		case isVariable && at[0] > 0 && strings.ContainsAny(unquoted[at[0]-1:at[0]], ":/@="):
+		default:
+			words = append(words, word)
 		}
 	}
-	return parts
-}
-
-func (m *Masker) learnParts(parts []string) {
-	for _, part := range parts {
-		if !allowlist.IsUsual(part) && (len(part) >= minLearned || len(m.short) < maxShortParts) {
-			m.learnLiteral(part)
-		}
-	}
+	return words
 }
