@@ -295,12 +295,19 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m.LearnFile("environment", "no_proxy=localhost, 127.0.0.1\nSSH_OPTS=-q -l deploy\n")
 	m.LearnFile("fstab", "LABEL=data /data ext4 noatime 0 2\n")
 	m.LearnFile("hosts.env", "SSH_USER=core@$node1\nPASS=0;FAILED=$((1))\nDEST=$S3Bucket/x\n")
+	m.LearnFile("s3.env", `AUTH_HEADER="Authorization: Bearer $API_TOKEN"
+S3_KEY=etcd-$CLUSTER_NAME.db
+RESTIC_PASSWORD=$PW restic snapshots
+A=1 python311
+AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
+`)
 	m.LearnScript("./restore.sh -v", nil)
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
 	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
+API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
 ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
 {"cmd": "printf -v now %s 1", "stderr": "yq4: command not found"}
 level=fatal msg="failed to connect: quokka" dir=zebra
@@ -361,6 +368,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "AWS_SECRET_ACCESS_KEY= marbleXUtn/K7MDENG"}, {".env", "HDR=Bearer ya29.marble8fQ2xLp0Zr7TnW4"},
 		{".env", "DB_PASSWORD= Xy7&marble9Kq"}, {".env", `DB_PASSWORD="correct horse$marble"`}, {".env", "DB_PASSWORD=Xy7_$marble"},
 		{"settings", "#!/bin/sh\nreadonly URL=postgres://app:Xy7k&marble9Kq@db/app"}, {".env", "URL=postgres://app:Xy7$marble@db/app"},
+		{"job.sh", "#!/bin/sh\nexport DB_PASSWORD=Xy7&marble"}, {"job.sh", "#!/bin/sh\nAUTH=Bearer marble8fQ2xLp0Zr7TnW4aB9cD"},
+		{".env", "ETCDCTL_USER=root:$marble9Kq"}, {"settings", "readonly DB_PASSWORD= marble"}, {".env", "DB_PASSWORD=\"Xy7`marble`\""},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {

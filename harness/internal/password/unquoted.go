@@ -7,20 +7,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
+// beforeName matches the start of a line that assigns a variable.
+const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)[ \t]+)?`
+
 var (
 	// envFile matches names such as .env, .env-prod and prod.env.
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment.
-	onlySettings = lazyregexp.New(`^(?:[ \t]*(?:(?:#|(?:export )?\w+=).*)?(?:\n|$))*$`)
+	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and its value up to a comment.
-	envLine = lazyregexp.New(`(?m)^[ \t]*(?:(?:export|readonly|declare -x)[ \t]+)?(\w+)=(.*?)(?:[ \t]#.*)?$`)
+	envLine = lazyregexp.New(`(?m)^` + beforeName + `(\w+)=(.*?)(?:[ \t]#.*)?$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--|[(']|\"?(?:`|\\$[({]))")
+	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$[({])|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
 	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
-	anotherName = lazyregexp.New(`^\w+=(?:[^=]|$)`)
+	// conventionalName matches a variable's name in capitals or with an underscore.
+	conventionalName = lazyregexp.New(`^[A-Z\d]+$|_`)
+	anotherName      = lazyregexp.New(`^\w+=(?:[^=]|$)`)
 )
 
 // maxShortParts limits the short parts that are remembered, because each takes a search of every output.
@@ -28,60 +33,76 @@ const maxShortParts = 100
 
 // learnUnquotedValues remembers the parts of a password that a shell takes for a command, a file or a variable, and names in an
 // error. A file for Docker Compose needs no quotes.
-//
-// Such a word may also be a program or a variable that the drill must report as missing. So it counts only if it looks like a
-// password, or if a file of settings assigns it to a variable for a secret.
 func (m *Masker) learnUnquotedValues(f file) {
 	if f.path == "" || document.MatchString(f.path) {
 		return
 	}
 	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
 	for _, parts := range envLine.FindAllStringSubmatch(f.text, -1) {
-		name, value := parts[1], parts[2]
-		if writtenForShell.MatchString(value) {
+		if writtenForShell.MatchString(parts[2]) {
 			continue
 		}
-		if !hasSettings { // a command may follow
-			value, _, _ = strings.Cut(value, " ")
-		}
-
-		isSecret := hasSettings && m.isForSecret(name, value)
-		for _, word := range m.wordsSplitOff(name, value) {
-			fits := len(word) >= minLearned || len(m.short) < maxShortParts
-			if (isSecret || looksLikePassword(word)) && fits && !allowlist.IsUsual(word) {
+		v := unquotedValue{isForSecret: m.isForSecret(parts[1], parts[2]), inSettings: hasSettings}
+		v.text, v.inDoubleQuotes = strings.CutPrefix(parts[2], `"`)
+		for _, word := range v.partsOfPassword() {
+			if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
 				m.learnLiteral(word)
 			}
 		}
 	}
 }
 
-// looksLikePassword is LooksSecret for a part of a URL too.
-func looksLikePassword(word string) bool {
-	beforeHost, _, _ := strings.Cut(word, "@")
-	return LooksSecret(word) || LooksSecret(beforeHost)
-}
-
 // isForSecret reports whether a variable is named or used like a secret, or has a login with a password.
 func (m *Masker) isForSecret(name, value string) bool {
-	meaning := meaningOf(name)
 	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
-	return m.kindOf(name) == whole || meaning.isSecret || meaning.isKey || (isLogin && hasPassword.MatchString(value))
+	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value))
 }
 
-// wordsSplitOff returns the words of a value that a shell does not assign as they are, except for other assignments and for variables
-// in their usual places.
-func (m *Masker) wordsSplitOff(name, value string) (words []string) {
-	unquoted, isQuoted := strings.CutPrefix(value, `"`)
-	for _, at := range afterOperator.FindAllStringIndex(unquoted, -1) {
-		word := unquoted[at[0]+1 : at[1]]
-		isVariable := unquoted[at[0]] == '$'
+// unquotedValue is the text after NAME= that is not in single quotes.
+type unquotedValue struct {
+	text           string
+	inDoubleQuotes bool
+	isForSecret    bool
+	inSettings     bool // its file is named like .env or has no commands
+}
+
+// partsOfPassword returns the words that a shell does not assign as they are. Such a word may also be a program or a variable that
+// a drill must report as missing, so the variable's name or the word's form must show that it is a part of a password.
+func (v unquotedValue) partsOfPassword() (words []string) {
+	for _, at := range afterOperator.FindAllStringIndex(v.text, -1) {
+		operator := v.text[at[0]]
+		word := v.text[at[0]+1 : at[1]]
+		beforeHost, _, _ := strings.Cut(word, "@")
+		isBlank := operator == ' ' || operator == '\t'
+
+		var isPart bool
 		switch {
-		case !isVariable && (isQuoted || anotherName.MatchString(word)):
-		case isVariable && at[0] == 0 && (!m.isForSecret(name, value) || !LooksSecret(word)):
-		case isVariable && at[0] > 0 && strings.ContainsAny(unquoted[at[0]-1:at[0]], ":/@="):
+		case operator == '$':
+			isPart = v.isPartAfterDollar(at[0], word)
+		case anotherName.MatchString(word), v.inDoubleQuotes && operator != '`':
+		case isBlank:
+			isUnlikeProgram := LooksSecret(word) && word != strings.ToLower(word)
+			isPart = isLongRandom(word) || (v.inSettings && (v.isForSecret || isUnlikeProgram))
 		default:
+			isPart = v.isForSecret || LooksSecret(beforeHost)
+		}
+		if isPart {
 			words = append(words, word)
+		}
+		if isBlank && !v.inSettings && !v.inDoubleQuotes { // the arguments of a command follow
+			break
 		}
 	}
 	return words
+}
+
+// isPartAfterDollar reports whether the word after the dollar sign at an offset is a part of a password, and not a variable.
+func (v unquotedValue) isPartAfterDollar(offset int, word string) bool {
+	switch {
+	case conventionalName.MatchString(word):
+		return false
+	case offset == 0, strings.ContainsAny(v.text[offset-1:offset], ":/@= "): // the usual places of a variable
+		return v.isForSecret && LooksSecret(word)
+	}
+	return v.isForSecret || LooksSecret(word)
 }
