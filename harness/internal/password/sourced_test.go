@@ -301,13 +301,15 @@ RESTIC_PASSWORD=$PW restic snapshots
 A=1 python311
 AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 `)
+	m.LearnFile("job.sh", "#!/bin/sh\nRESTIC_PASSWORD=\"$PW\" restic backup etcd$today.db\nTOKEN=etcd-$runid-`uuidgen`\n")
+	m.LearnFile("login.env", "ETCDCTL_USER=root:$(sudo vaultctl kv get kv/etcd)\n")
 	m.LearnScript("./restore.sh -v", nil)
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
 	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
-API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
+today runid uuidgen vaultctl API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
 ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
 {"cmd": "printf -v now %s 1", "stderr": "yq4: command not found"}
 level=fatal msg="failed to connect: quokka" dir=zebra
@@ -370,6 +372,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{"settings", "#!/bin/sh\nreadonly URL=postgres://app:Xy7k&marble9Kq@db/app"}, {".env", "URL=postgres://app:Xy7$marble@db/app"},
 		{"job.sh", "#!/bin/sh\nexport DB_PASSWORD=Xy7&marble"}, {"job.sh", "#!/bin/sh\nAUTH=Bearer marble8fQ2xLp0Zr7TnW4aB9cD"},
 		{".env", "ETCDCTL_USER=root:$marble9Kq"}, {"settings", "readonly DB_PASSWORD= marble"}, {".env", "DB_PASSWORD=\"Xy7`marble`\""},
+		{".env", "SECRET_KEY=x7$marble_9zq0w8e"}, {".env", "APP_KEY=Xy7&marble"}, {".env", "HDR=Bearer marble"},
+		{"job.sh", "#!/bin/sh\nDB_PASSWORD= marble9Kq"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {

@@ -23,8 +23,9 @@ var (
 	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
-	// conventionalName matches a variable's name in capitals or with an underscore.
-	conventionalName = lazyregexp.New(`^[A-Z\d]+$|_`)
+	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic) `)
+	// conventionalName matches a variable's name in capitals, or in lower case with an underscore.
+	conventionalName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]+\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
 	anotherName      = lazyregexp.New(`^\w+=(?:[^=]|$)`)
 )
 
@@ -42,8 +43,12 @@ func (m *Masker) learnUnquotedValues(f file) {
 		if writtenForShell.MatchString(parts[2]) {
 			continue
 		}
-		v := unquotedValue{isForSecret: m.isForSecret(parts[1], parts[2]), inSettings: hasSettings}
+		v := unquotedValue{isForSecret: m.isForSecret(parts[1], parts[2]), isKey: meaningOf(parts[1]).isKey, inSettings: hasSettings}
 		v.text, v.inDoubleQuotes = strings.CutPrefix(parts[2], `"`)
+		v.text, _, _ = strings.Cut(v.text, "$(")
+		if v.inDoubleQuotes {
+			v.text, _, _ = strings.Cut(v.text, `"`)
+		}
 		for _, word := range v.partsOfPassword() {
 			if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
 				m.learnLiteral(word)
@@ -52,17 +57,19 @@ func (m *Masker) learnUnquotedValues(f file) {
 	}
 }
 
-// isForSecret reports whether a variable is named or used like a secret, or has a login with a password.
+// isForSecret reports whether a variable is named or used like a secret, or has a login or a token.
 func (m *Masker) isForSecret(name, value string) bool {
 	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
-	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value))
+	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value)) ||
+		hasScheme.MatchString(value)
 }
 
-// unquotedValue is the text after NAME= that is not in single quotes.
+// unquotedValue is a value that does not begin with a single quote, up to its closing double quote or its first $(.
 type unquotedValue struct {
 	text           string
 	inDoubleQuotes bool
 	isForSecret    bool
+	isKey          bool // see meaning
 	inSettings     bool // its file is named like .env or has no commands
 }
 
@@ -77,14 +84,16 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 
 		var isPart bool
 		switch {
-		case operator == '$':
-			isPart = v.isPartAfterDollar(at[0], word)
-		case anotherName.MatchString(word), v.inDoubleQuotes && operator != '`':
-		case isBlank:
+		case operator == '$', operator == '`':
+			isPart = v.isPartOfExpansion(at[0], word)
+		case anotherName.MatchString(word), v.inDoubleQuotes:
+		case isBlank && v.inSettings:
 			isUnlikeProgram := LooksSecret(word) && word != strings.ToLower(word)
-			isPart = isLongRandom(word) || (v.inSettings && (v.isForSecret || isUnlikeProgram))
+			isPart = v.isForSecret || v.isKey || isUnlikeProgram || isLongRandom(word)
+		case isBlank:
+			isPart = isLongRandom(word) || (at[0] == 0 && v.isForSecret && LooksSecret(word))
 		default:
-			isPart = v.isForSecret || LooksSecret(beforeHost)
+			isPart = v.isForSecret || (v.isKey && v.inSettings) || LooksSecret(beforeHost)
 		}
 		if isPart {
 			words = append(words, word)
@@ -96,12 +105,16 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 	return words
 }
 
-// isPartAfterDollar reports whether the word after the dollar sign at an offset is a part of a password, and not a variable.
-func (v unquotedValue) isPartAfterDollar(offset int, word string) bool {
+// isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password.
+func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
+	beforeExpansion := ":/@= " // where a variable or a command is usual
+	if !v.inSettings {
+		beforeExpansion += "-_."
+	}
 	switch {
 	case conventionalName.MatchString(word):
 		return false
-	case offset == 0, strings.ContainsAny(v.text[offset-1:offset], ":/@= "): // the usual places of a variable
+	case offset == 0, strings.ContainsAny(v.text[offset-1:offset], beforeExpansion):
 		return v.isForSecret && LooksSecret(word)
 	}
 	return v.isForSecret || LooksSecret(word)
