@@ -16,21 +16,27 @@ var (
 	// onlySettings matches a file whose lines all begin like an assignment or a comment.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and its value up to a comment.
-	envLine = lazyregexp.New(`(?m)^` + beforeName + `(\w+)=(.*?)(?:[ \t]#.*)?$`)
+	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*?)(?:[ \t]#.*)?$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
 	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$[({])|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
 	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
-	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic) `)
-	// conventionalName matches a variable's name in capitals, or in lower case with an underscore.
-	conventionalName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]+\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
-	anotherName      = lazyregexp.New(`^\w+=(?:[^=]|$)`)
+	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic) \S+$`)
+	// conventionalName matches a name in capitals or with underscores, whose digits are at the ends of its words or as in K8S.
+	conventionalName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?|[A-Za-z]+\d*[A-Z]?(?:_[A-Za-z]*\d*[A-Z]?)+)$`)
+	// doubleQuoted captures the text in double quotes, and the rest of the line.
+	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)"?[;\s]*(.*)`)
+	// commandSubstitution matches $(…), unless it has one word with a digit in its middle, which may be a part of a password.
+	commandSubstitution = lazyregexp.New(`\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
+	anotherName         = lazyregexp.New(`^\w+=(?:[^=]|$)`)
 )
 
-// maxShortParts limits the short parts that are remembered, because each takes a search of every output.
-const maxShortParts = 100
+const (
+	maxAssignments = 20  // that are read on one line
+	maxShortParts  = 100 // that are remembered, because each takes a search of every output
+)
 
 // learnUnquotedValues remembers the parts of a password that a shell takes for a command, a file or a variable, and names in an
 // error. A file for Docker Compose needs no quotes.
@@ -39,22 +45,39 @@ func (m *Masker) learnUnquotedValues(f file) {
 		return
 	}
 	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
-	for _, parts := range envLine.FindAllStringSubmatch(f.text, -1) {
-		if writtenForShell.MatchString(parts[2]) {
-			continue
-		}
-		v := unquotedValue{isForSecret: m.isForSecret(parts[1], parts[2]), isKey: meaningOf(parts[1]).isKey, inSettings: hasSettings}
-		v.text, v.inDoubleQuotes = strings.CutPrefix(parts[2], `"`)
-		v.text, _, _ = strings.Cut(v.text, "$(")
-		if v.inDoubleQuotes {
-			v.text, _, _ = strings.Cut(v.text, `"`)
-		}
-		for _, word := range v.partsOfPassword() {
-			if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
-				m.learnLiteral(word)
-			}
+	for line := range strings.SplitSeq(f.text, "\n") {
+		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
+			line = m.learnUnquotedValue(line, hasSettings)
 		}
 	}
+}
+
+// learnUnquotedValue learns from the assignment at the start of a line. It returns what follows a value in double quotes.
+func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) {
+	parts := envLine.FindStringSubmatch(line)
+	if parts == nil {
+		return ""
+	}
+	name, written := parts[1], parts[2]
+	v := unquotedValue{text: written, isForSecret: m.isForSecret(name, written), inSettings: inSettings}
+	v.isForKey = meaningOf(name).isKey && !strings.Contains(written, "/")
+	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
+		v.text = quoted[1]
+		v.inDoubleQuotes = true
+		rest = quoted[2]
+	}
+	if writtenForShell.MatchString(written) {
+		return rest
+	}
+
+	v.text = commandSubstitution.ReplaceAllString(v.text, "x")
+	v.text = strings.ReplaceAll(v.text, "$(", "$")
+	for _, word := range v.partsOfPassword() {
+		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
+			m.learnLiteral(word)
+		}
+	}
+	return rest
 }
 
 // isForSecret reports whether a variable is named or used like a secret, or has a login or a token.
@@ -64,12 +87,12 @@ func (m *Masker) isForSecret(name, value string) bool {
 		hasScheme.MatchString(value)
 }
 
-// unquotedValue is a value that does not begin with a single quote, up to its closing double quote or its first $(.
+// unquotedValue is a value that does not begin with a single quote. Its text is without double quotes and commands.
 type unquotedValue struct {
 	text           string
 	inDoubleQuotes bool
 	isForSecret    bool
-	isKey          bool // see meaning
+	isForKey       bool // the variable is named like a key, and the value is no path
 	inSettings     bool // its file is named like .env or has no commands
 }
 
@@ -80,6 +103,7 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 		operator := v.text[at[0]]
 		word := v.text[at[0]+1 : at[1]]
 		beforeHost, _, _ := strings.Cut(word, "@")
+		isUnlikeProgram := LooksSecret(word) && word != strings.ToLower(word)
 		isBlank := operator == ' ' || operator == '\t'
 
 		var isPart bool
@@ -88,12 +112,11 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 			isPart = v.isPartOfExpansion(at[0], word)
 		case anotherName.MatchString(word), v.inDoubleQuotes:
 		case isBlank && v.inSettings:
-			isUnlikeProgram := LooksSecret(word) && word != strings.ToLower(word)
-			isPart = v.isForSecret || v.isKey || isUnlikeProgram || isLongRandom(word)
+			isPart = v.isForSecret || v.isForKey || isUnlikeProgram || isLongRandom(word)
 		case isBlank:
-			isPart = isLongRandom(word) || (at[0] == 0 && v.isForSecret && LooksSecret(word))
+			isPart = isLongRandom(word) || (v.isForSecret && (isUnlikeProgram || (at[0] == 0 && LooksSecret(word))))
 		default:
-			isPart = v.isForSecret || (v.isKey && v.inSettings) || LooksSecret(beforeHost)
+			isPart = v.isForSecret || (v.isForKey && v.inSettings) || LooksSecret(beforeHost)
 		}
 		if isPart {
 			words = append(words, word)
