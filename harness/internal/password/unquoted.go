@@ -15,22 +15,28 @@ var (
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
-	// envLine captures a name, and its value up to a comment.
-	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*?)(?:[ \t]#.*)?$`)
+	// envLine captures a name, and the rest of its line.
+	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
+	// valueAndRest captures a value with its quotes, or else up to a comment or the next assignment, and then that assignment.
+	valueAndRest = lazyregexp.New(`^("(?:\\.|[^"\\])*"?|'[^']*'?|.*?)(?:[ \t]+#.*|[\s;&]+(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
 	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$[({])|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
 	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
-	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic) \S+$`)
-	// conventionalName matches a name in capitals or with underscores, whose digits are at the ends of its words or as in K8S.
-	conventionalName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?|[A-Za-z]+\d*[A-Z]?(?:_[A-Za-z]*\d*[A-Z]?)+)$`)
-	// doubleQuoted captures the text in double quotes, and the rest of the line.
-	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)"?[;\s]*(.*)`)
+	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$`)
+	// startsWithPath matches an absolute path, one that begins with a dot or a variable, and a file with an extension.
+	startsWithPath = lazyregexp.New(`^"?(?:(?:[.~]|\$\w+)?/|[a-z][\w/-]*\.[a-z]{2,4}\b)`)
+	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words may end with a number.
+	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]+\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
+	// compoundName matches a name in any case whose words, which may be numbers, are joined by underscores.
+	compoundName = lazyregexp.New(`^[A-Za-z]+\d*(?:_[A-Za-z]*\d*)+$`)
+	// doubleQuoted captures the text in double quotes.
+	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)`)
 	// commandSubstitution matches $(…), unless it has one word with a digit in its middle, which may be a part of a password.
 	commandSubstitution = lazyregexp.New(`\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
-	anotherName         = lazyregexp.New(`^\w+=(?:[^=]|$)`)
+	anotherName         = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
 )
 
 const (
@@ -52,24 +58,26 @@ func (m *Masker) learnUnquotedValues(f file) {
 	}
 }
 
-// learnUnquotedValue learns from the assignment at the start of a line. It returns what follows a value in double quotes.
+// learnUnquotedValue learns from the assignment at the start of a line. It returns the line from its next assignment on.
 func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) {
-	parts := envLine.FindStringSubmatch(line)
-	if parts == nil {
+	assignment := envLine.FindStringSubmatch(line)
+	if assignment == nil {
 		return ""
 	}
-	name, written := parts[1], parts[2]
-	v := unquotedValue{text: written, isForSecret: m.isForSecret(name, written), inSettings: inSettings}
-	v.isForKey = meaningOf(name).isKey && !strings.Contains(written, "/")
-	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
-		v.text = quoted[1]
-		v.inDoubleQuotes = true
-		rest = quoted[2]
-	}
+	name := assignment[1]
+	parts := valueAndRest.FindStringSubmatch(assignment[2])
+	written, rest := parts[1], parts[2]
 	if writtenForShell.MatchString(written) {
 		return rest
 	}
 
+	v := unquotedValue{text: written, isForSecret: m.isForSecret(name, written)}
+	v.isForKey = meaningOf(name).isKey && !startsWithPath.MatchString(written)
+	v.inSettings = inSettings && !commandSubstitution.MatchString(written)
+	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
+		v.text = quoted[1]
+		v.inDoubleQuotes = true
+	}
 	v.text = commandSubstitution.ReplaceAllString(v.text, "x")
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
 	for _, word := range v.partsOfPassword() {
@@ -93,7 +101,7 @@ type unquotedValue struct {
 	inDoubleQuotes bool
 	isForSecret    bool
 	isForKey       bool // the variable is named like a key, and the value is no path
-	inSettings     bool // its file is named like .env or has no commands
+	inSettings     bool // its file is named like .env or has only assignments, and it runs no command
 }
 
 // partsOfPassword returns the words that a shell does not assign as they are. Such a word may also be a program or a variable that
@@ -130,14 +138,15 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 
 // isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password.
 func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
-	beforeExpansion := ":/@= " // where a variable or a command is usual
-	if !v.inSettings {
-		beforeExpansion += "-_."
+	follows := func(characters string) bool {
+		return offset == 0 || strings.ContainsAny(v.text[offset-1:offset], characters)
 	}
+	beginsPart := follows(":/@= ")
+	beginsWord := beginsPart || follows("-_.")
 	switch {
-	case conventionalName.MatchString(word):
+	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false
-	case offset == 0, strings.ContainsAny(v.text[offset-1:offset], beforeExpansion):
+	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
 		return v.isForSecret && LooksSecret(word)
 	}
 	return v.isForSecret || LooksSecret(word)
