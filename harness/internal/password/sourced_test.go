@@ -299,6 +299,9 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 S3_KEY=etcd-$CLUSTER_NAME.db
 RESTIC_PASSWORD=$PW restic snapshots
 A=1 python311
+SSH_KEY=../keys/id_ed25519 sshtool
+OPTS="user=a password=b" sshtool
+API_TOKEN=$A$TOKEN_2,$Node_2
 API_TOKEN=tok-$(vaultctl get) || giveup
 SSH_KEY=/root/id_ed25519 && mytool
 CHAT_TOKEN=etcd-$CLUSTER_1-$node_1-$TF_VAR_db1_password
@@ -313,7 +316,7 @@ AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
-giveup mytool CLUSTER_1 node_1 TF_VAR_db1_password nightly
+sshtool TOKEN_2 Node_2 giveup mytool CLUSTER_1 node_1 TF_VAR_db1_password nightly
 today runid uuidgen vaultctl API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
 ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
 {"cmd": "printf -v now %s 1", "stderr": "yq4: command not found"}
@@ -385,6 +388,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", `DB_PASSWORD="Xy7$marble_2024"`}, {".env", "APP_KEY=ab/cd&marble"}, {".env", "HDR=Bearer  marble  # prod"},
 		{".env", `export A='a' DB_PASSWORD="Xy7$marble9Kq"`}, {".env", "export A=a DB_PASSWORD=Xy7&marble"},
 		{".env", `A="a" && DB_PASSWORD="Xy7 #a$marble9Kq"`}, {".env", "MASTER_KEY= 3marbleM="},
+		{".env", "DB_PASSWORD=Xy7&k=3&marble"}, {".env", "APP_KEY=abc.de&marble"}, {".env", "export A DB_PASSWORD=Xy7&marble"},
+		{".env", "DB_PASSWORD=${PREFIX:-a}Xy7&marble9Kq"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {

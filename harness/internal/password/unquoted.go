@@ -8,7 +8,7 @@ import (
 )
 
 // beforeName matches the start of a line that assigns a variable.
-const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)[ \t]+)?`
+const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+)?`
 
 var (
 	// envFile matches names such as .env, .env-prod and prod.env.
@@ -17,26 +17,26 @@ var (
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
-	// valueAndRest captures a value with its quotes, or else up to a comment or the next assignment, and then that assignment.
-	valueAndRest = lazyregexp.New(`^("(?:\\.|[^"\\])*"?|'[^']*'?|.*?)(?:[ \t]+#.*|[\s;&]+(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
+	// valueAndRest captures a value up to a comment or an assignment after a blank, and then that assignment.
+	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|[;&]*\s[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$[({])|\\$\\w+ )")
+	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
 	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
 	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$`)
-	// startsWithPath matches an absolute path, one that begins with a dot or a variable, and a file with an extension.
-	startsWithPath = lazyregexp.New(`^"?(?:(?:[.~]|\$\w+)?/|[a-z][\w/-]*\.[a-z]{2,4}\b)`)
-	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words may end with a number.
-	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]+\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
+	// startsWithPath matches a path that begins with a slash, a tilde or a variable, and a relative one in lower case.
+	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$))`)
+	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words have digits only near their ends.
+	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]*\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
 	// compoundName matches a name in any case whose words, which may be numbers, are joined by underscores.
 	compoundName = lazyregexp.New(`^[A-Za-z]+\d*(?:_[A-Za-z]*\d*)+$`)
 	// doubleQuoted captures the text in double quotes.
 	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)`)
-	// commandSubstitution matches $(…), unless it has one word with a digit in its middle, which may be a part of a password.
-	commandSubstitution = lazyregexp.New(`\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
-	anotherName         = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
+	// shellExpansion matches ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
+	shellExpansion = lazyregexp.New(`\$\{[^}]*\}?|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
+	anotherName    = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
 )
 
 const (
@@ -73,12 +73,12 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 
 	v := unquotedValue{text: written, isForSecret: m.isForSecret(name, written)}
 	v.isForKey = meaningOf(name).isKey && !startsWithPath.MatchString(written)
-	v.inSettings = inSettings && !commandSubstitution.MatchString(written)
+	v.inSettings = inSettings && !shellExpansion.MatchString(written)
 	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
 		v.text = quoted[1]
 		v.inDoubleQuotes = true
 	}
-	v.text = commandSubstitution.ReplaceAllString(v.text, "x")
+	v.text = shellExpansion.ReplaceAllString(v.text, `""`)
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
 	for _, word := range v.partsOfPassword() {
 		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
@@ -101,7 +101,7 @@ type unquotedValue struct {
 	inDoubleQuotes bool
 	isForSecret    bool
 	isForKey       bool // the variable is named like a key, and the value is no path
-	inSettings     bool // its file is named like .env or has only assignments, and it runs no command
+	inSettings     bool // its file is named like .env or has only assignments, and it has no shellExpansion
 }
 
 // partsOfPassword returns the words that a shell does not assign as they are. Such a word may also be a program or a variable that
@@ -141,7 +141,7 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
 	follows := func(characters string) bool {
 		return offset == 0 || strings.ContainsAny(v.text[offset-1:offset], characters)
 	}
-	beginsPart := follows(":/@= ")
+	beginsPart := follows(":/@=, ")
 	beginsWord := beginsPart || follows("-_.")
 	switch {
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
