@@ -299,6 +299,9 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 S3_KEY=etcd-$CLUSTER_NAME.db
 RESTIC_PASSWORD=$PW restic snapshots
 A=1 python311
+TLS_KEY=./Certs/$HOSTNAME.key sshtool
+SSH_KEY=server.key sshtool
+DEST=${T:-x}$S3Bucket
 SSH_KEY=../keys/id_ed25519 sshtool
 OPTS="user=a password=b" sshtool
 API_TOKEN=$A$TOKEN_2,$Node_2
@@ -390,6 +393,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", `A="a" && DB_PASSWORD="Xy7 #a$marble9Kq"`}, {".env", "MASTER_KEY= 3marbleM="},
 		{".env", "DB_PASSWORD=Xy7&k=3&marble"}, {".env", "APP_KEY=abc.de&marble"}, {".env", "export A DB_PASSWORD=Xy7&marble"},
 		{".env", "DB_PASSWORD=${PREFIX:-a}Xy7&marble9Kq"},
+		{".env", "CONN=host=db;password=Xy7&marble"}, {".env", `DB_PASSWORD="${DB_PASSWORD:-Xy7$marble9Kq}"`},
+		{".env", "ETCDCTL_USER=${U:-root}:Xy7&marble"}, {".env", "DB_PASSWORD=Xy7${marble!Qw}a"}, {".env", "DB_PASSWORD=Xy7&k3$^marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {
@@ -399,6 +404,14 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 			m.LearnFile("runbooks/"+c.file, c.setting+"\n")
 			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, c.file: c.setting + "\n"}), c.setting)
 		}
+	}
+}
+
+func TestCapitalsInsideAPasswordAreNoVariable(t *testing.T) {
+	m := new(Masker)
+	m.LearnFile(".env", "DB_PASSWORD=Xy7$MARBLE9\n")
+	if got, want := m.Text("./.env: line 1: MARBLE9: unbound variable"), "./.env: line 1: ***: unbound variable"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

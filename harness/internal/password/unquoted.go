@@ -17,17 +17,17 @@ var (
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
-	// valueAndRest captures a value up to a comment or an assignment after a blank, and then that assignment.
-	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|[;&]*\s[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
+	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
+	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
 	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
-	afterOperator = lazyregexp.New("\\$\\w+|[\\s;&|<>`][^\\s;&|<>`$\"']+")
+	afterOperator = lazyregexp.New("\\$\\w+|[$\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
-	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w.-]+:[^/])`)
+	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
 	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$`)
-	// startsWithPath matches a path that begins with a slash, a tilde or a variable, and a relative one in lower case.
-	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$))`)
+	// startsWithPath matches the usual forms of a key's path.
+	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\.\.?|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$)|[\w./-]+\.(?:pem|key|crt)\b)`)
 	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words have digits only near their ends.
 	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]*\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
 	// compoundName matches a name in any case whose words, which may be numbers, are joined by underscores.
@@ -35,8 +35,10 @@ var (
 	// doubleQuoted captures the text in double quotes.
 	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)`)
 	// shellExpansion matches ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
-	shellExpansion = lazyregexp.New(`\$\{[^}]*\}?|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
-	anotherName    = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
+	shellExpansion = lazyregexp.New(`\$\{[#!]?\w+(?:[-:/#%^,\[+=?@][^}]*)?\}|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
+	// defaultValue captures the default in ${NAME:-VALUE}.
+	defaultValue = lazyregexp.New(`\$\{\w+:?[-=]([^${}]*(?:\$\w[^${}]*)*)\}`)
+	anotherName  = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
 )
 
 const (
@@ -71,15 +73,17 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 		return rest
 	}
 
-	v := unquotedValue{text: written, isForSecret: m.isForSecret(name, written)}
+	v := unquotedValue{text: written}
 	v.isForKey = meaningOf(name).isKey && !startsWithPath.MatchString(written)
 	v.inSettings = inSettings && !shellExpansion.MatchString(written)
 	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
 		v.text = quoted[1]
 		v.inDoubleQuotes = true
 	}
+	v.text = defaultValue.ReplaceAllString(v.text, `${1}""`)
 	v.text = shellExpansion.ReplaceAllString(v.text, `""`)
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
+	v.isForSecret = m.isForSecret(name, v.text)
 	for _, word := range v.partsOfPassword() {
 		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
 			m.learnLiteral(word)
@@ -95,7 +99,8 @@ func (m *Masker) isForSecret(name, value string) bool {
 		hasScheme.MatchString(value)
 }
 
-// unquotedValue is a value that does not begin with a single quote. Its text is without double quotes and commands.
+// unquotedValue is a value that does not begin with a single quote. Its text has "" in the place of each
+// shellExpansion, after its default if it has one.
 type unquotedValue struct {
 	text           string
 	inDoubleQuotes bool
@@ -141,9 +146,11 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
 	follows := func(characters string) bool {
 		return offset == 0 || strings.ContainsAny(v.text[offset-1:offset], characters)
 	}
-	beginsPart := follows(":/@=, ")
+	beginsPart := follows(`:/@=, "`)
 	beginsWord := beginsPart || follows("-_.")
 	switch {
+	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$"):
+		return true
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
