@@ -21,20 +21,27 @@ var (
 	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
 	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
-	// afterOperator matches a dollar sign, an operator or a blank, with the word after it.
+	// afterOperator matches a dollar sign, an operator or a blank, with the word after it. After a dollar sign, that is the name of a
+	// variable if there is one.
 	afterOperator = lazyregexp.New("\\$\\w+|[$\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
-	hasScheme   = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$`)
+	// hasCredential matches the value of an Authorization header, and a connection string with a password.
+	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?i:password|pwd)=`)
+	// generatedText matches one word that is no path, and has letters in both cases or a symbol that names do not have.
+	generatedText = lazyregexp.New(`^[^\s/]*(?:[A-Z][^\s/]*[a-z]|[a-z][^\s/]*[A-Z]|[!#^*&])[^\s/]*$`)
+	variableUse   = lazyregexp.New(`\$\w+`)
+	// assignedDefault captures the name and the value in : "${NAME:=VALUE}".
+	assignedDefault = lazyregexp.New(`^\s*: "?\$\{(\w+):?=(.*)\}"?\s*$`)
 	// startsWithPath matches the usual forms of a key's path.
-	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\.\.?|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$)|[\w./-]+\.(?:pem|key|crt)\b)`)
+	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\.\.?|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$)|[\w./-]+\.(?:pem|key|crt)(?:[\s;"]|$))`)
 	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words have digits only near their ends.
 	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]*\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
 	// compoundName matches a name in any case whose words, which may be numbers, are joined by underscores.
 	compoundName = lazyregexp.New(`^[A-Za-z]+\d*(?:_[A-Za-z]*\d*)+$`)
 	// doubleQuoted captures the text in double quotes.
 	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)`)
-	// shellExpansion matches ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
+	// shellExpansion matches a valid ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
 	shellExpansion = lazyregexp.New(`\$\{[#!]?\w+(?:[-:/#%^,\[+=?@][^}]*)?\}|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
 	// defaultValue captures the default in ${NAME:-VALUE}.
 	defaultValue = lazyregexp.New(`\$\{\w+:?[-=]([^${}]*(?:\$\w[^${}]*)*)\}`)
@@ -54,6 +61,7 @@ func (m *Masker) learnUnquotedValues(f file) {
 	}
 	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
 	for line := range strings.SplitSeq(f.text, "\n") {
+		line = assignedDefault.ReplaceAllString(line, `$1="$2"`)
 		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
 			line = m.learnUnquotedValue(line, hasSettings)
 		}
@@ -83,7 +91,8 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 	v.text = defaultValue.ReplaceAllString(v.text, `${1}""`)
 	v.text = shellExpansion.ReplaceAllString(v.text, `""`)
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
-	v.isForSecret = m.isForSecret(name, v.text)
+	v.isGenerated = v.inSettings && generatedText.MatchString(variableUse.ReplaceAllString(v.text, ""))
+	v.isForSecret = v.isGenerated || m.isForSecret(name, v.text)
 	for _, word := range v.partsOfPassword() {
 		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
 			m.learnLiteral(word)
@@ -96,7 +105,7 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 func (m *Masker) isForSecret(name, value string) bool {
 	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
 	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value)) ||
-		hasScheme.MatchString(value)
+		hasCredential.MatchString(value)
 }
 
 // unquotedValue is a value that does not begin with a single quote. Its text has "" in the place of each
@@ -104,7 +113,8 @@ func (m *Masker) isForSecret(name, value string) bool {
 type unquotedValue struct {
 	text           string
 	inDoubleQuotes bool
-	isForSecret    bool
+	isGenerated    bool // it is inSettings, and looks like a generated password
+	isForSecret    bool // it isGenerated, or its variable is for a secret
 	isForKey       bool // the variable is named like a key, and the value is no path
 	inSettings     bool // its file is named like .env or has only assignments, and it has no shellExpansion
 }
@@ -149,12 +159,12 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
 	beginsPart := follows(`:/@=, "`)
 	beginsWord := beginsPart || follows("-_.")
 	switch {
-	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$"):
+	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$") && !strings.Contains(word, "_"):
 		return true
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isForSecret && LooksSecret(word)
+		return v.isGenerated || isLongRandom(word) || (v.isForSecret && LooksSecret(word))
 	}
 	return v.isForSecret || LooksSecret(word)
 }
