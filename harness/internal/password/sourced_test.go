@@ -299,6 +299,12 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 S3_KEY=etcd-$CLUSTER_NAME.db
 RESTIC_PASSWORD=$PW restic snapshots
 A=1 python311
+A=1 sshtool --password=$PW
+A=1&&sshtool
+OPTS="Bucket=$bucket,Region=$region"
+JAVA_OPTS=-Xmx$HEAPSIZE
+GLOB=snap$DATESTAMP*.db
+DEST=$EtcdS3BucketName
 SECRET=etcd$ENV_SUFFIX
 NAME=etcd1$HOSTNAME
 TLS_KEY=./Certs/$HOSTNAME.key sshtool
@@ -321,6 +327,7 @@ AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
+region HEAPSIZE DATESTAMP EtcdS3BucketName
 ENV_SUFFIX HOSTNAME sshtool TOKEN_2 Node_2 giveup mytool CLUSTER_1 node_1 TF_VAR_db1_password nightly
 today runid uuidgen vaultctl API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
 ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
@@ -397,7 +404,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "DB_PASSWORD=${PREFIX:-a}Xy7&marble9Kq"},
 		{".env", "CONN=host=db;password=Xy7&marble"}, {".env", `DB_PASSWORD="${DB_PASSWORD:-Xy7$marble9Kq}"`},
 		{".env", "ETCDCTL_USER=${U:-root}:Xy7&marble"}, {".env", "DB_PASSWORD=Xy7${marble!Qw}a"}, {".env", "DB_PASSWORD=Xy7&k3$^marble"},
-		{".env", "WIDGET=$marble*Mn^7"}, {".env", "WIDGET=$marble2DsFkrJ0isbwtdH"},
+		{".env", "WIDGET=$marble*Mn^7"}, {".env", "DB_PASSWORD=my$marble_pass1"}, {".env", "DB_PASSWORD=--Xy7&marble"},
+		{".env", `: "${DB_PASSWORD:=xy7$marble}" # default`}, {"env.sh", "umask 077\nWIDGET=Xy7/a&marble"},
 		{".env", "WIDGET=Xy7&marble"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},

@@ -20,19 +20,19 @@ var (
 	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
 	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
+	writtenForShell = lazyregexp.New("^(?:--\\S*[ =]|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it. After a dollar sign, that is the name of a
 	// variable if there is one.
 	afterOperator = lazyregexp.New("\\$\\w+|[$\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
 	// hasCredential matches the value of an Authorization header, and a connection string with a password.
-	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?i:password|pwd)=`)
-	// generatedText matches one word that is no path, and has letters in both cases or a symbol that names do not have.
-	generatedText = lazyregexp.New(`^[^\s/]*(?:[A-Z][^\s/]*[a-z]|[a-z][^\s/]*[A-Z]|[!#^*&])[^\s/]*$`)
-	variableUse   = lazyregexp.New(`\$\w+`)
+	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?:^|[\s;])(?i:password|pwd)=[^\s$]`)
+	// generatorAlphabet matches a text that has only the characters of common password generators.
+	generatorAlphabet = lazyregexp.New(`^[A-Za-z\d!@#$%^&*+-]+$`)
+	variableUse       = lazyregexp.New(`\$\w+`)
 	// assignedDefault captures the name and the value in : "${NAME:=VALUE}".
-	assignedDefault = lazyregexp.New(`^\s*: "?\$\{(\w+):?=(.*)\}"?\s*$`)
+	assignedDefault = lazyregexp.New(`^\s*: "?\$\{(\w+):?=(.*)\}"?(?:\s+#.*|\s*)$`)
 	// startsWithPath matches the usual forms of a key's path.
 	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\.\.?|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$)|[\w./-]+\.(?:pem|key|crt)(?:[\s;"]|$))`)
 	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words have digits only near their ends.
@@ -91,7 +91,7 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 	v.text = defaultValue.ReplaceAllString(v.text, `${1}""`)
 	v.text = shellExpansion.ReplaceAllString(v.text, `""`)
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
-	v.isGenerated = v.inSettings && generatedText.MatchString(variableUse.ReplaceAllString(v.text, ""))
+	v.isGenerated = v.inSettings && looksGenerated(v.text)
 	v.isForSecret = v.isGenerated || m.isForSecret(name, v.text)
 	for _, word := range v.partsOfPassword() {
 		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
@@ -99,6 +99,14 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 		}
 	}
 	return rest
+}
+
+// looksGenerated reports whether a value is like a generated password, and unlike a name with variables.
+func looksGenerated(value string) bool {
+	literal := variableUse.ReplaceAllString(value, "")
+	hasBothCases := literal != strings.ToLower(literal) && literal != strings.ToUpper(literal)
+	isMixed := strings.ContainsAny(literal, "!#^&") || (hasBothCases && strings.ContainsAny(literal, "0123456789"))
+	return isMixed && generatorAlphabet.MatchString(value) && !strings.Contains(value, "&&")
 }
 
 // isForSecret reports whether a variable is named or used like a secret, or has a login or a token.
@@ -122,6 +130,7 @@ type unquotedValue struct {
 // partsOfPassword returns the words that a shell does not assign as they are. Such a word may also be a program or a variable that
 // a drill must report as missing, so the variable's name or the word's form must show that it is a part of a password.
 func (v unquotedValue) partsOfPassword() (words []string) {
+	hasLoneAmpersand := !strings.Contains(v.text, "&&") && !strings.Contains(v.text, ">&")
 	for _, at := range afterOperator.FindAllStringIndex(v.text, -1) {
 		operator := v.text[at[0]]
 		word := v.text[at[0]+1 : at[1]]
@@ -138,6 +147,8 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 			isPart = v.isForSecret || v.isForKey || isUnlikeProgram || isLongRandom(word)
 		case isBlank:
 			isPart = isLongRandom(word) || (v.isForSecret && (isUnlikeProgram || (at[0] == 0 && LooksSecret(word))))
+		case operator == '&' && hasLoneAmpersand: // a script has a blank after a background job
+			isPart = true
 		default:
 			isPart = v.isForSecret || (v.isForKey && v.inSettings) || LooksSecret(beforeHost)
 		}
@@ -158,13 +169,14 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
 	}
 	beginsPart := follows(`:/@=, "`)
 	beginsWord := beginsPart || follows("-_.")
+	isConstant := strings.Contains(word, "_") && word == strings.ToUpper(word)
 	switch {
-	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$") && !strings.Contains(word, "_"):
+	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$") && !isConstant:
 		return true
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || isLongRandom(word) || (v.isForSecret && LooksSecret(word))
+		return v.isGenerated || (v.isForSecret && LooksSecret(word))
 	}
 	return v.isForSecret || LooksSecret(word)
 }
