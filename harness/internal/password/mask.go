@@ -33,6 +33,7 @@ type Masker struct {
 	prompts  prompts
 	mayTrace bool // a script turns on `set -x` or `set -v`
 	settings fileSettings
+	doubtful []doubtfulValue
 	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
 	// commands, and the variables, paths and servers in the user's files.
 	vocabulary allowlist.List
@@ -99,8 +100,8 @@ func (m *Masker) Input(command, input string) string {
 	return m.Command(strings.Join(lines, "\n"))
 }
 
-// Text returns output or a message without passwords. It learns only private keys, and from the commands that `set -x` echoes, because
-// prose such as "--password string" in a program's help would teach it ordinary words.
+// Text returns output or a message without passwords. It learns only private keys, from the commands that `set -x` echoes, and
+// from errors in a sourced file, because prose such as "--password string" in a program's help would teach it ordinary words.
 func (m *Masker) Text(text string) string {
 	return m.textAfter(&echoFilter{isRestricted: m.mayHaveClippedValue(text)}, text)
 }
@@ -114,6 +115,7 @@ func (m *Masker) textAfter(filter *echoFilter, text string) string {
 		if strings.HasPrefix(line, "+") {
 			m.learn(line)
 		}
+		m.learnFromError(line)
 	}
 	return m.replace(filter.apply(m, text))
 }

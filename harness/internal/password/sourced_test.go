@@ -406,6 +406,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "ETCDCTL_USER=${U:-root}:Xy7&marble"}, {".env", "DB_PASSWORD=Xy7${marble!Qw}a"}, {".env", "DB_PASSWORD=Xy7&k3$^marble"},
 		{".env", "WIDGET=$marble*Mn^7"}, {".env", "DB_PASSWORD=my$marble_pass1"}, {".env", "DB_PASSWORD=--Xy7&marble"},
 		{".env", `: "${DB_PASSWORD:=xy7$marble}" # default`}, {"env.sh", "umask 077\nWIDGET=Xy7/a&marble"},
+		{".env", "WIDGET=correct marble battery"}, {".env", "WIDGET=xy7;marble"}, {".env", "WIDGET=xy$marble"},
+		{".env", "WIDGET=$marble2DsFkrJ0isbwtdH"}, {".env", "WIDGET=Xy7&k3***marble"},
 		{".env", "WIDGET=Xy7&marble"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
@@ -424,6 +426,18 @@ func TestCapitalsInsideAPasswordAreNoVariable(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile(".env", "DB_PASSWORD=Xy7$MARBLE9\n")
 	if got, want := m.Text("./.env: line 1: MARBLE9: unbound variable"), "./.env: line 1: ***: unbound variable"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// The trace of a runbook finds a missing program even if the error is discarded.
+func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
+	m := new(Masker)
+	m.LearnFile(".env", "WIDGET=correct marble battery\nDEST=$bucket\n")
+	m.LearnMissing("marble")
+	m.LearnMissing("mytool")
+	const printed = "marble battery; mytool\n./.env: line 2: bucket: unbound variable"
+	if got, want := m.Text(printed), strings.Replace(printed, "marble battery", "*** ***", 1); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -63,13 +63,13 @@ func (m *Masker) learnUnquotedValues(f file) {
 	for line := range strings.SplitSeq(f.text, "\n") {
 		line = assignedDefault.ReplaceAllString(line, `$1="$2"`)
 		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
-			line = m.learnUnquotedValue(line, hasSettings)
+			line = m.learnUnquotedValue(f.path, line, hasSettings)
 		}
 	}
 }
 
 // learnUnquotedValue learns from the assignment at the start of a line. It returns the line from its next assignment on.
-func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) {
+func (m *Masker) learnUnquotedValue(file, line string, inSettings bool) (rest string) {
 	assignment := envLine.FindStringSubmatch(line)
 	if assignment == nil {
 		return ""
@@ -93,12 +93,20 @@ func (m *Masker) learnUnquotedValue(line string, inSettings bool) (rest string) 
 	v.text = strings.ReplaceAll(v.text, "$(", "$")
 	v.isGenerated = v.inSettings && looksGenerated(v.text)
 	v.isForSecret = v.isGenerated || m.isForSecret(name, v.text)
-	for _, word := range v.partsOfPassword() {
+	sure, doubtful := v.partsOfPassword()
+	m.learnParts(sure...)
+	if inSettings {
+		m.noteDoubtful(file, append(sure, doubtful...)) // an error may show a word together with an expansion
+	}
+	return rest
+}
+
+func (m *Masker) learnParts(words ...string) {
+	for word := range strings.SplitSeq(strings.Join(words, mask), mask) { // a word with the mask in it would not be learned
 		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
 			m.learnLiteral(word)
 		}
 	}
-	return rest
 }
 
 // looksGenerated reports whether a value is like a generated password, and unlike a name with variables.
@@ -127,9 +135,9 @@ type unquotedValue struct {
 	inSettings     bool // its file is named like .env or has only assignments, and it has no shellExpansion
 }
 
-// partsOfPassword returns the words that a shell does not assign as they are. Such a word may also be a program or a variable that
-// a drill must report as missing, so the variable's name or the word's form must show that it is a part of a password.
-func (v unquotedValue) partsOfPassword() (words []string) {
+// partsOfPassword returns the words that a shell does not assign as they are. The variable's name or the word's form shows that
+// the first are parts of a password. The doubtful ones may be a program or a variable too.
+func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 	hasLoneAmpersand := !strings.Contains(v.text, "&&") && !strings.Contains(v.text, ">&")
 	for _, at := range afterOperator.FindAllStringIndex(v.text, -1) {
 		operator := v.text[at[0]]
@@ -139,10 +147,12 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 		isBlank := operator == ' ' || operator == '\t'
 
 		var isPart bool
+		mayBePart := true
 		switch {
 		case operator == '$', operator == '`':
-			isPart = v.isPartOfExpansion(at[0], word)
+			isPart, mayBePart = v.isPartOfExpansion(at[0], word)
 		case anotherName.MatchString(word), v.inDoubleQuotes:
+			mayBePart = false
 		case isBlank && v.inSettings:
 			isPart = v.isForSecret || v.isForKey || isUnlikeProgram || isLongRandom(word)
 		case isBlank:
@@ -153,30 +163,33 @@ func (v unquotedValue) partsOfPassword() (words []string) {
 			isPart = v.isForSecret || (v.isForKey && v.inSettings) || LooksSecret(beforeHost)
 		}
 		if isPart {
-			words = append(words, word)
+			sure = append(sure, word)
+		} else if mayBePart {
+			doubtful = append(doubtful, word)
 		}
 		if isBlank && !v.inSettings && !v.inDoubleQuotes { // the arguments of a command follow
 			break
 		}
 	}
-	return words
+	return sure, doubtful
 }
 
-// isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password.
-func (v unquotedValue) isPartOfExpansion(offset int, word string) bool {
+// isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password, or may be.
+func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe bool) {
 	follows := func(characters string) bool {
 		return offset == 0 || strings.ContainsAny(v.text[offset-1:offset], characters)
 	}
 	beginsPart := follows(`:/@=, "`)
 	beginsWord := beginsPart || follows("-_.")
 	isConstant := strings.Contains(word, "_") && word == strings.ToUpper(word)
+	isInsideWord := !beginsWord && !isConstant && !strings.HasPrefix(v.text, "$")
 	switch {
-	case v.isForSecret && !beginsWord && !strings.HasPrefix(v.text, "$") && !isConstant:
-		return true
+	case v.isForSecret && isInsideWord:
+		return true, true
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
-		return false
+		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || (v.isForSecret && LooksSecret(word))
+		return v.isGenerated || (v.isForSecret && LooksSecret(word)), LooksSecret(word)
 	}
-	return v.isForSecret || LooksSecret(word)
+	return v.isForSecret || LooksSecret(word), isInsideWord
 }

@@ -52,6 +52,7 @@ type traceMasker struct {
 }
 
 func (m traceMasker) sighting(s *harness.Sighting) {
+	m.passwords.LearnMissing(s.Missing.Name)
 	// The program's name may show that an argument is a password, as with sshpass -p.
 	program := strings.ReplaceAll(cmp.Or(s.Program, s.Missing.Name), " ", "")
 	_, args, _ := strings.Cut(m.passwords.Command(m.redact(program+" "+s.Args)), " ")
@@ -60,7 +61,6 @@ func (m traceMasker) sighting(s *harness.Sighting) {
 	s.Program = words.Clip(m.text(s.Program), maxSightingText)
 	s.OffPath = m.text(s.OffPath)
 	m.lack(&s.Missing)
-	m.passwords.KeepWords(s.Missing.Name)
 	s.Confirmed = editedCopy(s.Confirmed, m.lack)
 }
 

@@ -41,7 +41,7 @@ func (r *runner) runbookTrace(ctx context.Context, shells []*shell) *harness.Run
 	}
 	seen := slices.Concat(t.Sightings, t.FailedStep.Silent, t.StepBefore.Silent)
 	for _, s := range seen {
-		r.procedure.Recorder.Passwords.KeepWords(s.Missing.Name) // for LastError
+		r.procedure.Recorder.Passwords.LearnMissing(s.Missing.Name) // for LastError
 	}
 	for _, s := range shells[:min(len(shells), maxShells)] {
 		ended := r.tracedShell(ctx, s)
