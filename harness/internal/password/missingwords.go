@@ -3,30 +3,34 @@ package password
 import (
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// errorsInFile capture the base name of a sourced file and the subject of an error in it, as bash and dash print them.
-var errorsInFile = []*lazyregexp.Regexp{
-	lazyregexp.New(`([^\s/:]+): line \d+: (.+): [^:]+$`),
-	lazyregexp.New(`: \d+: (?:\S*/)?([^\s/:]+): (.+): [^:]+$`),
+// shellErrors match an error of bash and one of dash. Each captures the base name of a file, a line and what the error is about.
+var shellErrors = []*lazyregexp.Regexp{
+	lazyregexp.New(`(?P<file>[^\s/:]+): line (?P<line>\d+): (?P<subject>.+): [^:]+$`),
+	lazyregexp.New(`: (?P<line>\d+): (?:\S*/)?(?P<file>[^\s/:]+): (?:cannot (?:open|create) )?(?P<subject>.+): [^:]+$`),
 }
+
+// flagOrLocation matches a flag, a URL and a path, which are more likely to be arguments than words of a password.
+var flagOrLocation = lazyregexp.New(`^-|/`)
 
 // maxDoubtfulValues limits the values that each error is compared with.
 const maxDoubtfulValues = 1000
 
 // doubtfulValue has the words of a setting that may be a command or a part of its value, as in `NAME=two words`. The text cannot
-// tell which. They appear only if the shell fails to find them, so they are masked from then on.
+// tell which. Sourcing the file prints one only if the shell fails to find it, so they are masked from then on.
 type doubtfulValue struct {
-	file  string // its base name
-	words []string
+	file, line string // the base name and the number, as an error has them
+	words      []string
 }
 
-func (m *Masker) noteDoubtful(file string, words []string) {
+func (m *Masker) noteDoubtful(file string, line int, words []string) {
 	if len(words) > 0 && len(m.doubtful) < maxDoubtfulValues {
-		m.doubtful = append(m.doubtful, doubtfulValue{file: path.Base(file), words: words})
+		m.doubtful = append(m.doubtful, doubtfulValue{file: path.Base(file), line: strconv.Itoa(line), words: words})
 	}
 }
 
@@ -36,30 +40,29 @@ func (m *Masker) LearnMissing(name string) {
 	m.KeepWords(name)
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for _, v := range m.doubtful {
-		if slices.Contains(v.words, name) {
-			m.learnParts(v.words...)
-		}
-	}
+	m.learnMissingAt("", "", name)
 }
 
-// learnFromError remembers the words of a doubtfulValue that a line of output reports as missing.
+// learnFromError passes a shell's error in a line of output to learnMissingAt.
 func (m *Masker) learnFromError(line string) {
 	if len(m.doubtful) == 0 || !strings.Contains(line, ": ") {
 		return
 	}
-	for _, pattern := range errorsInFile {
-		parts := pattern.FindStringSubmatch(strings.TrimSpace(line))
-		if parts == nil {
-			continue
+	for _, pattern := range shellErrors {
+		if parts := pattern.FindStringSubmatch(strings.TrimSpace(line)); parts != nil {
+			m.learnMissingAt(parts[pattern.SubexpIndex("file")], parts[pattern.SubexpIndex("line")], parts[pattern.SubexpIndex("subject")])
 		}
-		file, subject := parts[1], parts[2]
-		beginsSubject := func(word string) bool { return strings.HasPrefix(subject, word) } // an expansion may follow
-		for _, v := range m.doubtful {
-			if v.file == file && slices.ContainsFunc(v.words, beginsSubject) {
-				m.learnParts(subject)
-				m.learnParts(v.words...)
-			}
+	}
+}
+
+// learnMissingAt remembers a missing word and the doubtfulValue that has it. After an expansion, only its place shows which that is.
+func (m *Masker) learnMissingAt(file, line, missing string) {
+	for i, v := range m.doubtful {
+		isAtValue := v.file == file && v.line == line && !plainVariableName.MatchString(missing)
+		if isAtValue || slices.Contains(v.words, missing) {
+			m.learnParts(missing)
+			m.learnParts(slices.DeleteFunc(v.words, flagOrLocation.MatchString)...)
+			m.doubtful[i].words = nil
 		}
 	}
 }

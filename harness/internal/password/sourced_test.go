@@ -408,6 +408,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", `: "${DB_PASSWORD:=xy7$marble}" # default`}, {"env.sh", "umask 077\nWIDGET=Xy7/a&marble"},
 		{".env", "WIDGET=correct marble battery"}, {".env", "WIDGET=xy7;marble"}, {".env", "WIDGET=xy$marble"},
 		{".env", "WIDGET=$marble2DsFkrJ0isbwtdH"}, {".env", "WIDGET=Xy7&k3***marble"},
+		{".env", "WIDGET=xy7<marble"}, {".env", "WIDGET=Xy7_$marble"}, {".env", `WIDGET=xy7;m\marble`},
+		{"backup.conf", "set -a\numask 077\nWIDGET=correct marble battery"}, {".env", "OPTS=--password=Xy7&marble"},
 		{".env", "WIDGET=Xy7&marble"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
@@ -433,7 +435,10 @@ func TestCapitalsInsideAPasswordAreNoVariable(t *testing.T) {
 // The trace of a runbook finds a missing program even if the error is discarded.
 func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 	m := new(Masker)
-	m.LearnFile(".env", "WIDGET=correct marble battery\nDEST=$bucket\n")
+	m.LearnFile(".env", "WIDGET=correct marble battery\nDEST=$bucket\nLOCK=a$b\nPHRASE=two marbles\n")
+	if got := m.Text("job: line 3: marbles: command not found"); strings.Contains(got, "marble") {
+		t.Errorf("after eval, got %q, want no part of the value", got)
+	}
 	m.LearnMissing("marble")
 	m.LearnMissing("mytool")
 	const printed = "marble battery; mytool\n./.env: line 2: bucket: unbound variable"

@@ -13,21 +13,21 @@ const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+
 var (
 	// envFile matches names such as .env, .env-prod and prod.env.
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
-	// onlySettings matches a file whose lines all begin like an assignment or a comment.
-	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
+	// onlySettings matches a file whose lines all begin like an assignment or a comment, or set an option of the shell.
+	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*|(?:set|umask|ulimit) .*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
 	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
 	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
 	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--\\S*[ =]|-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
+	writtenForShell = lazyregexp.New("^(?:--\\S* |-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
 	// afterOperator matches a dollar sign, an operator or a blank, with the word after it. After a dollar sign, that is the name of a
 	// variable if there is one.
 	afterOperator = lazyregexp.New("\\$\\w+|[$\\s;&|<>`][^\\s;&|<>`$\"']+")
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
 	// hasCredential matches the value of an Authorization header, and a connection string with a password.
-	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?:^|[\s;])(?i:password|pwd)=[^\s$]`)
+	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?:^|[\s;.])(?i:password|pwd)=[^\s$]`)
 	// generatorAlphabet matches a text that has only the characters of common password generators.
 	generatorAlphabet = lazyregexp.New(`^[A-Za-z\d!@#$%^&*+-]+$`)
 	variableUse       = lazyregexp.New(`\$\w+`)
@@ -60,25 +60,30 @@ func (m *Masker) learnUnquotedValues(f file) {
 		return
 	}
 	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
-	for line := range strings.SplitSeq(f.text, "\n") {
+	for before, line := range strings.Split(f.text, "\n") {
 		line = assignedDefault.ReplaceAllString(line, `$1="$2"`)
 		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
-			line = m.learnUnquotedValue(f.path, line, hasSettings)
+			var words []string
+			words, line = m.learnUnquotedValue(line, hasSettings)
+			if hasSettings {
+				m.noteDoubtful(f.path, before+1, words)
+			}
 		}
 	}
 }
 
-// learnUnquotedValue learns from the assignment at the start of a line. It returns the line from its next assignment on.
-func (m *Masker) learnUnquotedValue(file, line string, inSettings bool) (rest string) {
+// learnUnquotedValue learns from the assignment at the start of a line. It returns the words that are or may be parts of its value,
+// and the line from its next assignment on.
+func (m *Masker) learnUnquotedValue(line string, inSettings bool) (words []string, rest string) {
 	assignment := envLine.FindStringSubmatch(line)
 	if assignment == nil {
-		return ""
+		return nil, ""
 	}
 	name := assignment[1]
 	parts := valueAndRest.FindStringSubmatch(assignment[2])
 	written, rest := parts[1], parts[2]
 	if writtenForShell.MatchString(written) {
-		return rest
+		return nil, rest
 	}
 
 	v := unquotedValue{text: written}
@@ -95,10 +100,7 @@ func (m *Masker) learnUnquotedValue(file, line string, inSettings bool) (rest st
 	v.isForSecret = v.isGenerated || m.isForSecret(name, v.text)
 	sure, doubtful := v.partsOfPassword()
 	m.learnParts(sure...)
-	if inSettings {
-		m.noteDoubtful(file, append(sure, doubtful...)) // an error may show a word together with an expansion
-	}
-	return rest
+	return append(sure, doubtful...), rest
 }
 
 func (m *Masker) learnParts(words ...string) {
@@ -191,5 +193,5 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
 		return v.isGenerated || (v.isForSecret && LooksSecret(word)), LooksSecret(word)
 	}
-	return v.isForSecret || LooksSecret(word), isInsideWord
+	return v.isForSecret || LooksSecret(word), !isConstant
 }
