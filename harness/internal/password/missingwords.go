@@ -26,6 +26,7 @@ const maxDoubtfulValues = 1000
 type doubtfulValue struct {
 	file, line string // the base name and the number, as an error has them
 	words      []string
+	isLearned  bool
 }
 
 func (m *Masker) noteDoubtful(file string, line int, words []string) {
@@ -48,9 +49,18 @@ func (m *Masker) learnFromError(line string) {
 	if len(m.doubtful) == 0 || !strings.Contains(line, ": ") {
 		return
 	}
+	line = strings.TrimSpace(line)
+	isOfVariable := strings.HasSuffix(line, "unbound variable") || strings.HasSuffix(line, "parameter not set")
 	for _, pattern := range shellErrors {
-		if parts := pattern.FindStringSubmatch(strings.TrimSpace(line)); parts != nil {
-			m.learnMissingAt(parts[pattern.SubexpIndex("file")], parts[pattern.SubexpIndex("line")], parts[pattern.SubexpIndex("subject")])
+		parts := pattern.FindStringSubmatch(line)
+		if parts == nil {
+			continue
+		}
+		missing := parts[pattern.SubexpIndex("subject")]
+		if isOfVariable { // no expansion changes its name, and the line may have real variables
+			m.learnMissingAt("", "", missing)
+		} else {
+			m.learnMissingAt(parts[pattern.SubexpIndex("file")], parts[pattern.SubexpIndex("line")], missing)
 		}
 	}
 }
@@ -58,11 +68,14 @@ func (m *Masker) learnFromError(line string) {
 // learnMissingAt remembers a missing word and the doubtfulValue that has it. After an expansion, only its place shows which that is.
 func (m *Masker) learnMissingAt(file, line, missing string) {
 	for i, v := range m.doubtful {
-		isAtValue := v.file == file && v.line == line && !plainVariableName.MatchString(missing)
-		if isAtValue || slices.Contains(v.words, missing) {
-			m.learnParts(missing)
-			m.learnParts(slices.DeleteFunc(v.words, flagOrLocation.MatchString)...)
-			m.doubtful[i].words = nil
+		isAtValue := v.file == file && v.line == line
+		if !isAtValue && !slices.Contains(v.words, missing) {
+			continue
+		}
+		m.learnParts(missing)
+		if !v.isLearned {
+			m.learnParts(slices.DeleteFunc(slices.Clone(v.words), flagOrLocation.MatchString)...)
+			m.doubtful[i].isLearned = true
 		}
 	}
 }

@@ -410,7 +410,7 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "WIDGET=$marble2DsFkrJ0isbwtdH"}, {".env", "WIDGET=Xy7&k3***marble"},
 		{".env", "WIDGET=xy7<marble"}, {".env", "WIDGET=Xy7_$marble"}, {".env", `WIDGET=xy7;m\marble`},
 		{"backup.conf", "set -a\numask 077\nWIDGET=correct marble battery"}, {".env", "OPTS=--password=Xy7&marble"},
-		{".env", "WIDGET=Xy7&marble"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
+		{".env", "WIDGET=Xy7&marble"}, {".env", "DB_PASSWORD=Xy7&marble${1:-}_pw"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
@@ -444,6 +444,19 @@ func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 	const printed = "marble battery; mytool\n./.env: line 2: bucket: unbound variable"
 	if got, want := m.Text(printed), strings.Replace(printed, "marble battery", "*** ***", 1); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAnUnsetVariableOfASettingStays(t *testing.T) {
+	m := new(Masker)
+	m.LearnFile(".env", "SNAP=\"$backupDir/etcd-$stamp.db\"\nDEST=$s3bucket/etcd$zone\nFILE=$BASE.$ext\n")
+	m.LearnFile("job", "set -eu\nETCDCTL_USER=root:$PW mytool nightly.db\n")
+	const printed = `./.env: line 1: backupDir: unbound variable
+./.env: line 2: s3bucket: unbound variable
+job: 3: ./.env: ext: parameter not set
+job: line 2: mytool: command not found`
+	if got := m.Text(printed); got != printed {
+		t.Errorf("got %q, want it unchanged", got)
 	}
 }
 

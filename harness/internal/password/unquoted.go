@@ -11,10 +11,10 @@ import (
 const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+)?`
 
 var (
-	// envFile matches names such as .env, .env-prod and prod.env.
-	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
-	// onlySettings matches a file whose lines all begin like an assignment or a comment, or set an option of the shell.
-	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*|(?:set|umask|ulimit) .*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
+	// envFile matches names such as .env, .env-prod, prod.env and backup.conf.
+	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$|\.conf$`)
+	// onlySettings matches a file whose lines all begin like an assignment or a comment.
+	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
 	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
@@ -31,6 +31,8 @@ var (
 	// generatorAlphabet matches a text that has only the characters of common password generators.
 	generatorAlphabet = lazyregexp.New(`^[A-Za-z\d!@#$%^&*+-]+$`)
 	variableUse       = lazyregexp.New(`\$\w+`)
+	// startsLikePassword matches a value that has letters in both cases and then a digit, before any variable or slash.
+	startsLikePassword = lazyregexp.New(`^[^$/]*(?:[A-Z][^$/]*[a-z]|[a-z][^$/]*[A-Z])[^$/]*\d`)
 	// assignedDefault captures the name and the value in : "${NAME:=VALUE}".
 	assignedDefault = lazyregexp.New(`^\s*: "?\$\{(\w+):?=(.*)\}"?(?:\s+#.*|\s*)$`)
 	// startsWithPath matches the usual forms of a key's path.
@@ -134,7 +136,7 @@ type unquotedValue struct {
 	isGenerated    bool // it is inSettings, and looks like a generated password
 	isForSecret    bool // it isGenerated, or its variable is for a secret
 	isForKey       bool // the variable is named like a key, and the value is no path
-	inSettings     bool // its file is named like .env or has only assignments, and it has no shellExpansion
+	inSettings     bool // its file is an envFile or has only assignments, and it has no shellExpansion
 }
 
 // partsOfPassword returns the words that a shell does not assign as they are. The variable's name or the word's form shows that
@@ -191,7 +193,7 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || (v.isForSecret && LooksSecret(word)), LooksSecret(word)
+		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word)
 	}
-	return v.isForSecret || LooksSecret(word), !isConstant
+	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
 }
