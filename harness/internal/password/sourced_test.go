@@ -286,6 +286,7 @@ func TestSetXShowsNoLineOfADocument(t *testing.T) {
 func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
+	m.LearnFile("override.conf", "[Service]\nExecStart=/usr/bin/etcd --name ProdEtcd01\n")
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
 	m.LearnFile("restore", "DATA_DIR=/var/lib/etcd # don't change\nport=2379; printf 'done\\n'\nout=$(ssh m1 '\nls')\n")
 	m.LearnFile("settings", "CLUSTER=\"m1=https://10.0.0.1:2380,\\\nm2=https://10.0.0.2:2380\"\nmembers=(\n  alpha\n)\nhost=$1-etcd\n")
@@ -327,7 +328,7 @@ AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
-region HEAPSIZE DATESTAMP EtcdS3BucketName
+ProdEtcd01 region HEAPSIZE DATESTAMP EtcdS3BucketName
 ENV_SUFFIX HOSTNAME sshtool TOKEN_2 Node_2 giveup mytool CLUSTER_1 node_1 TF_VAR_db1_password nightly
 today runid uuidgen vaultctl API_TOKEN CLUSTER_NAME python311 https://10.0.0.9:2379
 ext4 noatime node1 FAILED=1 S3Bucket restic ROOT_PW S3_BUCKET node1_dir ETCD_PASSWORD backup_date VAULT_TOKEN ./etcd-restore.sh backup7 127.0.0.1 deploy
@@ -410,6 +411,7 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "WIDGET=$marble2DsFkrJ0isbwtdH"}, {".env", "WIDGET=Xy7&k3***marble"},
 		{".env", "WIDGET=xy7<marble"}, {".env", "WIDGET=Xy7_$marble"}, {".env", `WIDGET=xy7;m\marble`},
 		{"backup.conf", "set -a\numask 077\nWIDGET=correct marble battery"}, {".env", "OPTS=--password=Xy7&marble"},
+		{"env.sh", "set -a\nDB_PASSWORD=correct marble battery\nset +a"}, {".env", "WIDGET=xy7@$marble9Kq"},
 		{".env", "WIDGET=Xy7&marble"}, {".env", "DB_PASSWORD=Xy7&marble${1:-}_pw"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},

@@ -11,10 +11,10 @@ import (
 const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+)?`
 
 var (
-	// envFile matches names such as .env, .env-prod, prod.env and backup.conf.
-	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$|\.conf$`)
-	// onlySettings matches a file whose lines all begin like an assignment or a comment.
-	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
+	// envFile matches names such as .env, .env-prod and prod.env.
+	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
+	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
+	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*|set [-+](?:a|o allexport)|umask \d+)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
 	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
@@ -147,7 +147,6 @@ func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 		operator := v.text[at[0]]
 		word := v.text[at[0]+1 : at[1]]
 		beforeHost, _, _ := strings.Cut(word, "@")
-		isUnlikeProgram := LooksSecret(word) && word != strings.ToLower(word)
 		isBlank := operator == ' ' || operator == '\t'
 
 		var isPart bool
@@ -158,9 +157,9 @@ func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 		case anotherName.MatchString(word), v.inDoubleQuotes:
 			mayBePart = false
 		case isBlank && v.inSettings:
-			isPart = v.isForSecret || v.isForKey || isUnlikeProgram || isLongRandom(word)
+			isPart = v.isForSecret || v.isForKey || isUnlikeName(word) || isLongRandom(word)
 		case isBlank:
-			isPart = isLongRandom(word) || (v.isForSecret && (isUnlikeProgram || (at[0] == 0 && LooksSecret(word))))
+			isPart = isLongRandom(word) || (v.isForSecret && (isUnlikeName(word) || (at[0] == 0 && LooksSecret(word))))
 		case operator == '&' && hasLoneAmpersand: // a script has a blank after a background job
 			isPart = true
 		default:
@@ -178,6 +177,9 @@ func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 	return sure, doubtful
 }
 
+// isUnlikeName reports whether a word looks like a password, and unlike python311 or s3bucket.
+func isUnlikeName(word string) bool { return LooksSecret(word) && word != strings.ToLower(word) }
+
 // isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password, or may be.
 func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe bool) {
 	follows := func(characters string) bool {
@@ -193,7 +195,7 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word)
+		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || isUnlikeName(word)
 	}
 	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
 }
