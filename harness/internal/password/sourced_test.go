@@ -412,6 +412,7 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "WIDGET=xy7<marble"}, {".env", "WIDGET=Xy7_$marble"}, {".env", `WIDGET=xy7;m\marble`},
 		{"backup.conf", "set -a\numask 077\nWIDGET=correct marble battery"}, {".env", "OPTS=--password=Xy7&marble"},
 		{"env.sh", "set -a\nDB_PASSWORD=correct marble battery\nset +a"}, {".env", "WIDGET=xy7@$marble9Kq"},
+		{"backup.conf", "set -eu\nAPP_KEY=xy7;marble || true"}, {"env.sh", "set -a # all\nDB_PASSWORD=correct marble"},
 		{".env", "WIDGET=Xy7&marble"}, {".env", "DB_PASSWORD=Xy7&marble${1:-}_pw"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
@@ -451,11 +452,12 @@ func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 
 func TestAnUnsetVariableOfASettingStays(t *testing.T) {
 	m := new(Masker)
-	m.LearnFile(".env", "SNAP=\"$backupDir/etcd-$stamp.db\"\nDEST=$s3bucket/etcd$zone\nFILE=$BASE.$ext\n")
+	m.LearnFile(".env", "SNAP=\"$backupDir/etcd-$stamp.db\"\nDEST=$s3bucket/etcd$zone\nFILE=$BASE.$ext\nTO=$s3Bucket/x\n")
 	m.LearnFile("job", "set -eu\nETCDCTL_USER=root:$PW mytool nightly.db\n")
 	const printed = `./.env: line 1: backupDir: unbound variable
 ./.env: line 2: s3bucket: unbound variable
 job: 3: ./.env: ext: parameter not set
+./.env: line 4: s3Bucket: unbound variable
 job: line 2: mytool: command not found`
 	if got := m.Text(printed); got != printed {
 		t.Errorf("got %q, want it unchanged", got)

@@ -14,7 +14,7 @@ var (
 	// envFile matches names such as .env, .env-prod and prod.env.
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
-	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:#.*|set [-+](?:a|o allexport)|umask \d+)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
+	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
 	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
@@ -61,7 +61,7 @@ func (m *Masker) learnUnquotedValues(f file) {
 	if f.path == "" || document.MatchString(f.path) {
 		return
 	}
-	hasSettings := envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && onlySettings.MatchString(f.text))
+	hasSettings := isSettingsFile(f)
 	for before, line := range strings.Split(f.text, "\n") {
 		line = assignedDefault.ReplaceAllString(line, `$1="$2"`)
 		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
@@ -72,6 +72,12 @@ func (m *Masker) learnUnquotedValues(f file) {
 			}
 		}
 	}
+}
+
+// isSettingsFile reports whether a file is meant to assign variables, and not to run programs.
+func isSettingsFile(f file) bool {
+	isConf := strings.HasSuffix(f.path, ".conf") && !startsWithSection.MatchString(f.text)
+	return envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && (isConf || onlySettings.MatchString(f.text)))
 }
 
 // learnUnquotedValue learns from the assignment at the start of a line. It returns the words that are or may be parts of its value,
@@ -136,7 +142,7 @@ type unquotedValue struct {
 	isGenerated    bool // it is inSettings, and looks like a generated password
 	isForSecret    bool // it isGenerated, or its variable is for a secret
 	isForKey       bool // the variable is named like a key, and the value is no path
-	inSettings     bool // its file is an envFile or has only assignments, and it has no shellExpansion
+	inSettings     bool // its file has settings (see isSettingsFile), and it has no shellExpansion
 }
 
 // partsOfPassword returns the words that a shell does not assign as they are. The variable's name or the word's form shows that
@@ -157,9 +163,9 @@ func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 		case anotherName.MatchString(word), v.inDoubleQuotes:
 			mayBePart = false
 		case isBlank && v.inSettings:
-			isPart = v.isForSecret || v.isForKey || isUnlikeName(word) || isLongRandom(word)
+			isPart = v.isForSecret || v.isForKey || isMixedCaseSecret(word) || isLongRandom(word)
 		case isBlank:
-			isPart = isLongRandom(word) || (v.isForSecret && (isUnlikeName(word) || (at[0] == 0 && LooksSecret(word))))
+			isPart = isLongRandom(word) || (v.isForSecret && (isMixedCaseSecret(word) || (at[0] == 0 && LooksSecret(word))))
 		case operator == '&' && hasLoneAmpersand: // a script has a blank after a background job
 			isPart = true
 		default:
@@ -177,8 +183,8 @@ func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
 	return sure, doubtful
 }
 
-// isUnlikeName reports whether a word looks like a password, and unlike python311 or s3bucket.
-func isUnlikeName(word string) bool { return LooksSecret(word) && word != strings.ToLower(word) }
+// isMixedCaseSecret reports whether a word looks like a password and has a capital, unlike python311.
+func isMixedCaseSecret(word string) bool { return LooksSecret(word) && word != strings.ToLower(word) }
 
 // isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password, or may be.
 func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe bool) {
@@ -195,7 +201,7 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || isUnlikeName(word)
+		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || (offset > 0 && follows("@") && isMixedCaseSecret(word))
 	}
 	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
 }
