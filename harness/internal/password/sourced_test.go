@@ -287,6 +287,8 @@ func TestTheVariablesOfALibraryHideNoMessage(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile("lib.sh", `log() { local level=$1 msg="failed to restore $1\n"; }; rc=0; status=$rc; dir=$(dirname "$0")`)
 	m.LearnFile("override.conf", "[Service]\nExecStart=/usr/bin/etcd --name ProdEtcd01\n")
+	m.LearnFile("limits.conf", "[Service] # a note\nExecStart=/usr/bin/etcd --name ProdEtcd01\n")
+	m.LearnFile("supervisord.conf", "[program:etcd]\ncommand=/usr/bin/etcd --name ProdEtcd01\n")
 	m.LearnFile("etcd.service", "[Service]\nRestart=on-failure\n")
 	m.LearnFile("restore", "DATA_DIR=/var/lib/etcd # don't change\nport=2379; printf 'done\\n'\nout=$(ssh m1 '\nls')\n")
 	m.LearnFile("settings", "CLUSTER=\"m1=https://10.0.0.1:2380,\\\nm2=https://10.0.0.2:2380\"\nmembers=(\n  alpha\n)\nhost=$1-etcd\n")

@@ -13,6 +13,8 @@ const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+
 var (
 	// envFile matches names such as .env, .env-prod and prod.env.
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
+	// iniFile matches more than startsWithSection does: the first section may have any name, such as [program:etcd], and a comment.
+	iniFile = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w[^\]\n]*\]`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
@@ -76,7 +78,7 @@ func (m *Masker) learnUnquotedValues(f file) {
 
 // isSettingsFile reports whether a file is meant to assign variables, and not to run programs.
 func isSettingsFile(f file) bool {
-	isConf := strings.HasSuffix(f.path, ".conf") && !startsWithSection.MatchString(f.text)
+	isConf := strings.HasSuffix(f.path, ".conf") && !iniFile.MatchString(f.text)
 	return envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && (isConf || onlySettings.MatchString(f.text)))
 }
 
@@ -201,7 +203,8 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || (offset > 0 && follows("@") && isMixedCaseSecret(word))
+		followsAt := offset > 0 && follows("@") // generators use @ too, and the variable of a host rarely looks like a password
+		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || (followsAt && isMixedCaseSecret(word))
 	}
 	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
 }
