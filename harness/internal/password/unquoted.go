@@ -13,7 +13,7 @@ const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+
 var (
 	// envFile matches names such as .env, .env-prod and prod.env.
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
-	// iniFile matches more than startsWithSection does: the first section may have any name, such as [program:etcd], and a comment.
+	// iniFile matches more than startsWithSection does: the first section may have punctuation, as in [program:etcd], or a comment.
 	iniFile = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w[^\]\n]*\]`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
@@ -203,7 +203,8 @@ func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe boo
 	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
 		return false, false
 	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		followsAt := offset > 0 && follows("@") // generators use @ too, and the variable of a host rarely looks like a password
+		// A generated password may contain @. In user@$host, the variable's name rarely looks like a password.
+		followsAt := offset > 0 && follows("@")
 		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || (followsAt && isMixedCaseSecret(word))
 	}
 	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
