@@ -61,7 +61,10 @@ export DB_PASS_REPLICA=marble-RMbxp4Dox09UKN
 CHAT_URL=http://chat.invalid/restored
 NOTES='marble-first
 + marble-second
-sh: 3: marble-third'
+sh: 3: marble-third
+/srv/marble/fourth'
+COMPUTED=$(echo "$BACKUP_KEY")
+UNQUOTED=xy-$marble
 [ -n "$BACKUP_KEY" ] || exit
 sleep 0.1
 -- restore.sh --
@@ -70,6 +73,7 @@ sleep 0.1
 (echo "PS4='\$LINENO: '"; cat "$(dirname "$0")/.env") | bash -x
 sh -x "$(dirname "$0")/.env" 2>&1 | sed 's/^/job: /'
 sh -v "$(dirname "$0")/.env"
+sh -u "$(dirname "$0")/.env" || true
 curl -fsS --max-time 2 -d restored "$CHAT_URL" || true
 `
 	// withSetup is a format for an entrypoint, with the command that it runs at its first start.

@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -41,6 +42,19 @@ func Review(ctx context.Context, s harness.Scenario, o Options, images realhost.
 	if review.Proposal != nil {
 		review.Proposal.Command = preview.Command(p.runbook, append([]string{p.kind.command, s.Name}, o.Flags...), review.Proposal.Flags)
 	}
+	learnMissingPrograms(masker, review.Warnings)
 	review.Warnings = append(review.Warnings, preview.WarnOfUnmaskable(masker)...)
 	return record.MaskTexts(preview.Of(p.layout, p.runbook), masker), record.MaskTexts(review, masker), ctx.Err()
+}
+
+// learnMissingPrograms tells a masker the programs that the machines lack. One may be a part of an unquoted password.
+func learnMissingPrograms(masker *password.Masker, warnings []reports.PlanWarning) {
+	for _, w := range warnings {
+		if w.Kind != "program" {
+			continue
+		}
+		for _, program := range w.Items {
+			masker.LearnMissing(program.Name, "", 0)
+		}
+	}
 }

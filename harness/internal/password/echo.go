@@ -14,100 +14,90 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
+	// afterDefaultPrompt captures a command that has values. A program such as pdsh or journalctl may put text before the prompt.
+	afterDefaultPrompt = lazyregexp.New(`\+ (` + commandWithValues + `)`)
 	// testsFile matches the test of one file, whose path stays visible.
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
 	echoedValue = lazyregexp.New(`^\+.*?(?:[^\w-]` + assignmentStart + `| : )`)
-	startsTrace = lazyregexp.New(`(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
-	anyPrompt   = lazyregexp.New(`(?:^|[\s"])\++ `)
-	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
-	assignsText   = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
-	leadingPrompt = lazyregexp.New(`^\s*\++ `)
-	// commandOrMessage matches a line of several words that is unlike a part of a JSON or YAML document.
-	commandOrMessage = lazyregexp.New(`^(?:\s*\+|[^\s"{}])\S*\s+\S`)
 	// beforeProgram captures what follows the unquoted assignments at the start of a command.
 	beforeProgram = lazyregexp.New(`^(?:\w+=[^\s']* )+(.+)`)
+
+	startsTrace   = lazyregexp.New(`(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
+	defaultPrompt = lazyregexp.New(`(?:^|[\s"])\++ `)
+	colour        = lazyregexp.New(`(?:\\e|\\033|\x1b+)\[[\d;]*m|\\[\[\]]|[\x01\x02]`)
 )
 
 // echoFilter masks the values that a shell echoes. That includes each assignment and each test under `set -x`, because the output
 // does not show whether they come from a sourced file.
 //
 // dash prints a value without quotes, and so does bash in [[ ]]. Its later lines can have the same bytes as any other output, even
-// as the next command. So the filter does not look for the end of a value. It keeps only the vocabulary in the rest of the output.
+// as the next command. So the filter does not look for the end of a value. It restricts all the rest: see Masker.restrict.
 type echoFilter struct {
-	isRestricted bool // a value has begun, so only the vocabulary is kept
+	isOutput     bool // a program has printed the text, so findValue applies
+	isRestricted bool // a value has begun
 	afterSetting bool // NAME= of one of the fileSettings has been printed, so their words are masked
-	followsEcho  bool // no commandOrMessage has followed the last echo
 }
 
-// minClipped is less than the bytes that a drill keeps of an output whose middle or beginning it omits.
-const minClipped = 15 << 10
-
-// learnTracing notes whether a script turns on `set -x` or `set -v`, and with which prompt.
-func (m *Masker) learnTracing(script string) {
-	m.mayTrace = m.mayTrace || startsTrace.MatchString(script)
-	m.prompts.learn(script)
-}
-
-// mayHaveClippedValue reports whether an output may have a trace, and may have lost the line on which a value begins.
-func (m *Masker) mayHaveClippedValue(output string) bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return len(output) >= minClipped && m.mayTrace && (anyPrompt.MatchString(output) || len(m.prompts) > 0)
-}
-
-// apply masks the next lines of an output.
-func (f *echoFilter) apply(m *Masker, output string) string {
-	mayHaveEcho := strings.ContainsAny(output, "+=") || m.mayTrace || len(m.prompts) > 0
-	if !mayHaveEcho && *f == (echoFilter{}) {
-		return output
+// apply masks the next lines of a text.
+func (f *echoFilter) apply(m *Masker, text string) string {
+	mayHaveValue := strings.ContainsAny(text, "+=") || (f.isOutput && m.mayTrace)
+	if !mayHaveValue && !f.isRestricted && !f.afterSetting {
+		return text
 	}
 	var masked strings.Builder
-	for line := range strings.Lines(output) {
-		text := strings.TrimRight(line, "\r\n")
-		parts := strings.Split(text, `\n`) // Ansible quotes the output of a task as JSON
+	for line := range strings.Lines(text) {
+		content := strings.TrimRight(line, "\r\n")
+		parts := strings.Split(content, `\n`) // Ansible quotes the output of a task as JSON
 		for i, part := range parts {
-			parts[i] = f.line(m, part)
+			plain := colour.ReplaceAllString(part, "")
+			if changed := f.line(m, plain); changed != plain {
+				parts[i] = changed
+			}
 		}
-		masked.WriteString(strings.Join(parts, `\n`) + line[len(text):])
+		masked.WriteString(strings.Join(parts, `\n`) + line[len(content):])
 	}
 	return masked.String()
 }
 
+// line masks a line without colours.
 func (f *echoFilter) line(m *Masker, line string) string {
-	plain := colour.ReplaceAllString(line, "")
-	masked, isEcho := m.maskEcho(plain)
-	valueAt := m.settings.valueIn(plain)
-	f.isRestricted = f.isRestricted || (m.mayTrace && assignsText.MatchString(plain))
-	switch {
-	case f.isRestricted:
-		prompt := leadingPrompt.FindString(masked)
-		masked = prompt + m.keepVocabulary(masked[len(prompt):])
-	case isEcho:
-	case f.afterSetting:
-		masked = m.maskSettings(plain)
-	case valueAt >= 0:
-		masked = plain[:valueAt] + m.maskSettings(plain[valueAt:])
+	if !f.isRestricted {
+		line = f.withoutSettings(m, line)
 	}
-	if f.followsEcho && !isEcho && !commandOrMessage.MatchString(masked) { // a value may consist of common words and numbers
-		return mask
+	masked, isEcho := m.maskEcho(line)
+	if !isEcho && f.isOutput {
+		masked, isEcho = m.maskPrintedValue(line)
 	}
 
-	f.isRestricted = f.isRestricted || isEcho
-	f.afterSetting = f.afterSetting || valueAt >= 0
-	f.followsEcho = isEcho
-	if masked == plain {
-		return line
+	switch {
+	case !f.isRestricted:
+		f.isRestricted = isEcho
+		return masked
+	case isEcho && !hasSystemError(masked):
+		return m.keepCommonWords(masked)
 	}
-	return masked
+	return m.restrict(masked)
 }
 
-// maskEcho masks the values in a line of `set -x`, and reports whether it is such a line.
+func (f *echoFilter) withoutSettings(m *Masker, line string) string {
+	if f.afterSetting {
+		return m.maskSettings(line)
+	}
+	at := m.settings.valueIn(line)
+	if at < 0 {
+		return line
+	}
+	f.afterSetting = true
+	return line[:at] + m.maskSettings(line[at:])
+}
+
+// maskEcho masks the values in a line of `set -x` whose prompt has a plus sign, and reports whether it is such a line.
 func (m *Masker) maskEcho(line string) (masked string, isEcho bool) {
 	var visible, command string
-	if at := m.prompts.find(line); at >= 0 {
-		command = line[at:]
-		visible = line[:at] + hasValues.FindString(command)
+	if at := afterDefaultPrompt.FindStringSubmatchIndex(line); at != nil {
+		command = line[at[2]:]
+		visible = line[:at[3]]
 	} else if !strings.HasPrefix(line, "+  ") { // an indented line of a diff
 		_, command, _ = strings.Cut(line, " ")
 		visible = echoedValue.FindString(line)
@@ -124,7 +114,7 @@ func (m *Masker) maskEcho(line string) (masked string, isEcho bool) {
 	masked = strings.ReplaceAll(visible, "'", "") + mask
 	// dash prints `NAME=VALUE program` like a value with a blank.
 	if call := beforeProgram.FindStringSubmatch(command); call != nil && isKnownProgram(strings.Fields(call[1])) {
-		masked += " " + m.keepVocabulary(call[1])
+		masked += " " + m.keepProgram(call[1])
 	}
 	return masked, true
 }

@@ -30,6 +30,7 @@ func (m *Masker) KeepVisible(names ...string) {
 	defer m.mu.Unlock()
 	m.public = append(m.public, names...)
 	m.vocabulary.Add(names...)
+	m.noteSpelledOut(names...)
 }
 
 // LearnFile remembers the values that Redact would replace in a file, the tokens in its URLs, and the values of the variables
@@ -45,7 +46,7 @@ func (m *Masker) LearnFile(path, text string) {
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	m.learnIfShell(f.text)
 	m.learnUnquotedValues(f)
-	m.learnTracing(f.text)
+	m.learnShellUse(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
@@ -70,6 +71,13 @@ func (m *Masker) learnIfShell(text string) {
 	m.learnSettings(text)
 }
 
+// learnShellUse notes whether a text turns on `set -x` or `set -v`, whether it sets their prompt, and which files it sources.
+func (m *Masker) learnShellUse(text string) {
+	m.mayTrace = m.mayTrace || startsTrace.MatchString(text)
+	m.setsPrompt = m.setsPrompt || strings.Contains(text, "PS4")
+	m.unquoted.noteSourceCommands(text)
+}
+
 // LearnSetting is like LearnFile for one variable.
 func (m *Masker) LearnSetting(name, value string) {
 	m.LearnFile("", name+"='"+strings.ReplaceAll(value, "'", "")+"'")
@@ -84,6 +92,9 @@ func (m *Masker) LearnScript(source string, args []string) {
 	for i, arg := range args { // as assignments to $1, $2, …
 		fmt.Fprintf(&script, "\n%d=%s", i+1, words.Quote(arg))
 	}
+	m.mu.Lock()
+	m.unquoted.runbooks = append(m.unquoted.runbooks, source)
+	m.mu.Unlock()
 	m.Learn(script.String())
 	m.KeepCommand(script.String())
 	m.LearnArguments(args)
@@ -139,7 +150,7 @@ func (m *Masker) learn(script string) []span {
 
 func (m *Masker) search(script string) []span {
 	m.learnPrivateKeys(script)
-	m.learnTracing(script)
+	m.learnShellUse(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {

@@ -30,13 +30,14 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	prompts  prompts
-	mayTrace bool // a script turns on `set -x` or `set -v`
-	settings fileSettings
-	doubtful []doubtfulValue
+	mayTrace   bool // a script turns on `set -x` or `set -v`
+	setsPrompt bool // a script sets PS4
+	settings   fileSettings
+	unquoted   unquotedFiles
 	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
 	// commands, and the variables, paths and servers in the user's files.
 	vocabulary allowlist.List
+	spelledOut sync.Map // its keys are the literal words of the user's commands, in their own case
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
@@ -100,10 +101,27 @@ func (m *Masker) Input(command, input string) string {
 	return m.Command(strings.Join(lines, "\n"))
 }
 
-// Text returns output or a message without passwords. It learns only private keys, from the commands that `set -x` echoes, and
+// Text returns a message without passwords. It learns only private keys, from the commands that `set -x` echoes, and
 // from errors in a sourced file, because prose such as "--password string" in a program's help would teach it ordinary words.
-func (m *Masker) Text(text string) string {
-	return m.textAfter(&echoFilter{isRestricted: m.mayHaveClippedValue(text)}, text)
+func (m *Masker) Text(text string) string { return m.textAfter(&echoFilter{}, text) }
+
+// minClipped is less than the bytes that a drill keeps of an output whose middle or beginning it omits.
+const minClipped = 15 << 10
+
+// Output is like Text for the output of a program. It also masks each NAME=VALUE that may come from a sourced file.
+func (m *Masker) Output(output string) string {
+	if len(output) >= minClipped {
+		return m.ClippedOutput(output)
+	}
+	return m.textAfter(&echoFilter{isOutput: true}, output)
+}
+
+// ClippedOutput is like Output, if the line on which a value begins may be missing.
+func (m *Masker) ClippedOutput(output string) string {
+	m.mu.Lock()
+	hasTrace := m.mayTrace && (m.setsPrompt || defaultPrompt.MatchString(output))
+	m.mu.Unlock()
+	return m.textAfter(&echoFilter{isOutput: true, isRestricted: hasTrace}, output)
 }
 
 // textAfter is Text for a part of an output. The filter has seen the parts before it.

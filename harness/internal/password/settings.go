@@ -18,6 +18,8 @@ var (
 	startsWithSection = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w+\]\s*\n`)
 	// settingName captures the name in NAME=, NAME+=, NAME[INDEX]= and ${NAME:=VALUE}.
 	settingName = lazyregexp.New(`(\w+)(?:\[[^=\[\n]*\])?[+:]?=`)
+	// assignedVariable is like settingName, but does not match within a word of a value.
+	assignedVariable = lazyregexp.New(`(?:^|[\s;|({"']|&&)` + settingName.String())
 	// plainSetting captures the name, and the first word of the value, at the start of a line. The last line of base64 does not match.
 	plainSetting = lazyregexp.New(`^\s*(?:export )?(\w+)=["']?([^\s"'=][^\s"']*)`)
 	// urlHost captures the scheme and the host of a URL.
@@ -32,6 +34,8 @@ var (
 // Programs quote a value in different ways, so it is recognised by its words. No parser is used, because a shell also prints a file
 // that has a syntax error.
 type fileSettings struct {
+	assigned  map[string]bool // all variables
+	computed  map[string]bool // those with a value that the files do not show
 	variables map[string]bool // their values have words
 	words     map[string]bool // of all values, except for the usual words of messages
 }
@@ -46,6 +50,7 @@ func (m *Masker) learnSettings(text string) {
 		if strings.Contains(line, "=") && settingLine.MatchString(line) {
 			line = wholeSetting(text)
 			m.keepNamesOf(line)
+			m.settings.noteAssigned(line)
 			m.settings.add(line)
 		}
 		text = strings.TrimPrefix(text[len(line):], "\n")
@@ -79,9 +84,28 @@ func (m *Masker) keepNamesOf(assignment string) {
 			m.vocabulary.Add(parts[2])
 		}
 	}
-	for _, url := range urlHost.FindAllStringSubmatch(assignment, -1) {
+	firstLine, _, _ := strings.Cut(assignment, "\n")
+	for _, url := range urlHost.FindAllStringSubmatch(firstLine, -1) {
 		m.vocabulary.Add(url[1:]...)
 	}
+}
+
+func (s *fileSettings) noteAssigned(line string) {
+	if s.assigned == nil {
+		s.assigned = map[string]bool{}
+		s.computed = map[string]bool{}
+	}
+	for _, assignment := range assignedVariable.FindAllStringSubmatch(line, -1) {
+		s.assigned[assignment[1]] = true
+		if strings.ContainsAny(line, "$`") || strings.Contains(line, "{{") {
+			s.computed[assignment[1]] = true
+		}
+	}
+}
+
+// hasOnlyLiterals reports whether the files assign a variable, and show each of its values.
+func (s *fileSettings) hasOnlyLiterals(name string) bool {
+	return s.assigned[name] && !s.computed[name]
 }
 
 // add notes the variables of a wholeSetting, and the words that follow the first one.
@@ -99,7 +123,8 @@ func (s *fileSettings) add(line string) {
 	}
 
 	if s.variables == nil {
-		*s = fileSettings{variables: map[string]bool{}, words: map[string]bool{}}
+		s.variables = map[string]bool{}
+		s.words = map[string]bool{}
 	}
 	for _, at := range names {
 		s.variables[line[at[2]:at[3]]] = true
@@ -123,7 +148,6 @@ func (s *fileSettings) valueIn(line string) int {
 
 // maskSettings masks each field of a text that has a word of the fileSettings, unless it is in the vocabulary.
 func (m *Masker) maskSettings(text string) string {
-	m.keepFilesAndUnits(text)
 	isOfValue := func(word string) bool { return m.settings.words[word] }
 	var fields []span
 	for _, at := range printedField.FindAllStringIndex(text, -1) {

@@ -3,10 +3,12 @@ package password
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -168,7 +170,7 @@ func TestNoLineOfAValueEndsTheMasking(t *testing.T) {
 func wantOnlyTheError(t *testing.T, m *Masker, output, name string) {
 	t.Helper()
 	for _, got := range maskedInEachWay(m, output) {
-		if strings.Contains(got, "marble") || !strings.Contains(got, "'/srv/backups/none': No such file or directory") {
+		if strings.Contains(strings.ToLower(got), "marble") || !strings.Contains(got, "'/srv/backups/none': No such file or directory") {
 			t.Errorf("%s: got\n%.2000s\nwant the error, and no value", name, got)
 			return
 		}
@@ -240,7 +242,7 @@ marble'
 			m.LearnScript(script, nil)
 			wantOnlyTheError(t, m, output, shell+", "+start)
 			for line := range strings.Lines(output) { // without the help of an earlier value that has several lines
-				if got := m.Text(line); strings.Contains(line, "=marble") && strings.Contains(got, "marble") {
+				if got := m.Output(line); strings.Contains(line, "=marble") && strings.Contains(got, "marble") {
 					t.Errorf("%s, %s: got %q, want no value", shell, start, got)
 				}
 			}
@@ -257,7 +259,7 @@ func TestAClippedOutputShowsNoPartOfAValue(t *testing.T) {
 
 	m := new(Masker)
 	m.LearnScript(script, nil)
-	if got := m.Text(string(kept)); strings.Contains(got, "marble") || !strings.Contains(got, "No such file") {
+	if got := m.Output(string(kept)); strings.Contains(got, "marble") || !strings.Contains(got, "No such file") {
 		t.Errorf("got a text that ends with %q, want the error, and no value", got[len(got)-200:])
 	}
 }
@@ -269,6 +271,51 @@ func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
 			m := new(Masker)
 			m.LearnScript(script, nil)
 			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, "settings": settings}), shell)
+		}
+	}
+}
+
+func TestTheLaterLinesOfAValueKeepNoPathAddressOrNumber(t *testing.T) {
+	const value = "one\npin 4821\nhost 10.9.8.7\nfile /srv/marble9Kq/x\nthe old secret\n+ cat 4821 10.9.8.7\non error: 10.9.8.7 4821\nport: 417"
+	const script = "set -x\n. ./settings\nls /srv/backups/none || true\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for _, settings := range []string{"A='" + value + "'\n", "A=$(cat value)\n"} {
+			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": value})
+			m := new(Masker)
+			m.LearnScript(script, nil)
+			m.LearnFile("settings", settings)
+			wantOnlyTheError(t, m, output, shell)
+			for _, got := range maskedInEachWay(m, output) {
+				if part := regexp.MustCompile(`4821|10\.9|secret|host|417`).FindString(got); part != "" {
+					t.Errorf("%s: got\n%s\nwant no %q", shell, got, part)
+				}
+			}
+		}
+	}
+}
+
+func TestAComputedValueNeedsNoKnownPrompt(t *testing.T) {
+	const settings = "GADGET=$(cat value)\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for _, start := range []string{
+			". ./prompt; set -x; . ./settings", ". ./prompt; set -x; . ./default", ". ./prompt; . ./tracing; . ./settings",
+			"set -a; . ./settings; env",
+		} {
+			for _, prompt := range []string{"trace> ", "", ">", "[$$]", "$0: "} {
+				script := start + "\n: $GADGET\nls /srv/backups/none || true\n"
+				output := outputOfJob(t, shell, map[string]string{
+					"job": script, "prompt": "PS4='" + prompt + "'\n", "tracing": "set -x\n", "settings": settings,
+					"default": ": ${GADGET:=$(cat value)}\n", "value": "marble\nmarble",
+				})
+				for _, isRead := range []bool{true, false} {
+					m := new(Masker)
+					m.LearnScript(script, nil)
+					if isRead {
+						m.LearnFile("settings", settings)
+					}
+					wantOnlyTheError(t, m, output, fmt.Sprint(shell, ", ", start, ", ", prompt))
+				}
+			}
 		}
 	}
 }
@@ -327,7 +374,7 @@ AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 	m.LearnScript("./restore.sh -v", nil)
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
 	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
-	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
+	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done FAILED=$FAILED\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
 ProdEtcd01 region HEAPSIZE DATESTAMP EtcdS3BucketName
@@ -348,7 +395,7 @@ DATA_DIR=/var/lib/etcd
 +    - --initial-cluster=m1=https://m1:2380
 read -r a b <<< "$x"
 member 8e9e05c52164694d has already been bootstrapped`
-	if got := m.Text(output); got != output {
+	if got := m.Output(output); got != output {
 		t.Errorf("got %q, want it unchanged", strings.TrimLeft(got, "-\n"))
 	}
 }
@@ -359,7 +406,7 @@ func TestFilesAndUnitsStayInAnErrorAfterAValue(t *testing.T) {
 		"Error: stat snapshot-20270104.db: no such file or directory",
 		"Unit mnt-nfs.mount not found.",
 	} {
-		if got, want := new(Masker).Text("+ B=one\n"+message), "+ B=***\n"+message; got != want {
+		if got, want := new(Masker).Output("+ B=one\n"+message), "+ B=***\n"+message; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -376,7 +423,7 @@ func TestAPrintedSettingHasNoWordOfItsValue(t *testing.T) {
 		m.LearnScript("set -v", nil)
 		m.LearnFile(".env", setting+"\n")
 		for _, printed := range []string{setting, strings.ReplaceAll(setting, "'", ""), "Loading..." + setting, ".env:1:" + setting} {
-			if got := m.Text(printed); strings.Contains(got, "marble") {
+			if got := m.Output(printed); strings.Contains(got, "marble") {
 				t.Errorf("got %q, want no value", got)
 			}
 		}
@@ -418,21 +465,51 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "WIDGET=Xy7&marble"}, {".env", "DB_PASSWORD=Xy7&marble${1:-}_pw"}, {".env", "WIDGET=x7^a$marble"}, {".env", "DB_PASSWORD=Xy7;k3=Qw8&marble"},
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
+		{".env", "DB_PASSWORD=xy7-$MARBLE9"}, {".env", "WIDGET=$marble9Kq"}, {".env", "WIDGET=$marble"}, {".env", "WIDGET=a.$MARBLE_OTTER"},
+		{"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=two marble"}, {"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=xy-$marble"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {
 		script := "(set -u; . ./" + c.file + "; wait)\nls /srv/backups/none || true\n"
 		for _, shell := range []string{"bash", "sh"} {
 			m := new(Masker)
+			output := outputOfJob(t, shell, map[string]string{"job": script, c.file: c.setting + "\n"})
+			m.LearnScript(script, nil)
 			m.LearnFile("runbooks/"+c.file, c.setting+"\n")
-			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, c.file: c.setting + "\n"}), c.setting)
+			wantOnlyTheError(t, m, output, c.setting)
+
+			unread := new(Masker)
+			unread.LearnScript(script, nil)
+			wantOnlyTheError(t, unread, output, "unread: "+c.setting)
 		}
+	}
+}
+
+func TestAnErrorInEvaluatedTextShowsNoPartOfAValue(t *testing.T) {
+	for _, load := range []string{`eval "$(cat decrypted)"`, "export $(cat decrypted)", ". <(cat decrypted)"} {
+		script := "#!/bin/bash\n" + load + "\nls /srv/backups/none || true\n"
+		m := new(Masker)
+		m.LearnFile("job", script)
+		wantOnlyTheError(t, m, outputOfJob(t, "bash", map[string]string{"job": script, "decrypted": "A=two marble-9\n"}), load)
+	}
+}
+
+// Without `set -u`, nothing fails. The evidence quotes the file, and the commands that have run.
+func TestASourcedFileIsQuotedWithoutTheUnassignedPartsOfItsValues(t *testing.T) {
+	const settings = "A=xy-$marble\nB=xy>marbled\nC=$A/$HOME\n"
+	m := new(Masker)
+	m.LearnFile("prod/.env", settings)
+	m.LearnSourced("./.env", "A=xy-$marble")
+	m.LearnSourced("/run/decrypted", "D=xy$marble9Kq")
+	got := m.Source(".env", WithoutValues(settings+"D=xy$marble9Kq\n"))
+	if strings.Contains(got, "marble") || !strings.Contains(got, "C=$A***$HOME") {
+		t.Errorf("got %q, want only the known variables", got)
 	}
 }
 
 func TestCapitalsInsideAPasswordAreNoVariable(t *testing.T) {
 	m := new(Masker)
 	m.LearnFile(".env", "DB_PASSWORD=Xy7$MARBLE9\n")
-	if got, want := m.Text("./.env: line 1: MARBLE9: unbound variable"), "./.env: line 1: ***: unbound variable"; got != want {
+	if got, want := m.Output("./.env: line 1: MARBLE9: unbound variable"), "./.env: line 1: ***: unbound variable"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -440,28 +517,38 @@ func TestCapitalsInsideAPasswordAreNoVariable(t *testing.T) {
 // The trace of a runbook finds a missing program even if the error is discarded.
 func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 	m := new(Masker)
-	m.LearnFile(".env", "WIDGET=correct marble battery\nDEST=$bucket\nLOCK=a$b\nPHRASE=two marbles\n")
-	if got := m.Text("job: line 3: marbles: command not found"); strings.Contains(got, "marble") {
+	m.LearnFile(".env", "WIDGET=correct marble battery\nPHRASE=two marbles\n")
+	if got := m.Output("job: line 3: marbles: command not found"); strings.Contains(got, "marble") {
 		t.Errorf("after eval, got %q, want no part of the value", got)
 	}
-	m.LearnMissing("marble")
-	m.LearnMissing("mytool")
-	const printed = "marble battery; mytool\n./.env: line 2: bucket: unbound variable"
-	if got, want := m.Text(printed), strings.Replace(printed, "marble battery", "*** ***", 1); got != want {
+	m.LearnMissing("marble", "", 0)
+	m.LearnMissing("mytool", "", 0)
+	if got, want := m.Output("marble battery; mytool"), "*** ***; mytool"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-func TestAnUnsetVariableOfASettingStays(t *testing.T) {
+func TestAMissingNameThatIsNoPartOfAValueStays(t *testing.T) {
+	const runbook = "set -eu\nDEST=$bucket quokka\n"
 	m := new(Masker)
-	m.LearnFile(".env", "SNAP=\"$backupDir/etcd-$stamp.db\"\nDEST=$s3bucket/etcd$zone\nFILE=$BASE.$ext\nTO=$s3Bucket/x\n")
-	m.LearnFile("job", "set -eu\nETCDCTL_USER=root:$PW mytool nightly.db\n")
+	m.LearnScript(runbook, nil)
+	m.LearnFile("restore", runbook)
+	m.LearnFile(".env", "SNAP=$backupDir/$S3_BUCKET/$HOSTNAME.db\nTOKEN=$VAULT_TOKEN\nHOST=$(ec2metadata --local-ipv4)\nA=1 etcdctl version\n")
+	m.LearnFile("paths", "backupDir=/srv\n")
+	m.LearnFile("job", "#!/bin/sh\nset -eu\nETCDCTL_USER=root:$PW mytool nightly.db\nBORG_REPO=/srv borg create\nTO=$zone/x\n")
+	m.LearnFile("site.yml", "- shell: |\n    LANG=C zebra\n")
 	const printed = `./.env: line 1: backupDir: unbound variable
-./.env: line 2: s3bucket: unbound variable
-job: 3: ./.env: ext: parameter not set
-./.env: line 4: s3Bucket: unbound variable
-job: line 2: mytool: command not found`
-	if got := m.Text(printed); got != printed {
+./.env: line 1: S3_BUCKET: unbound variable
+job: 2: ./.env: VAULT_TOKEN: parameter not set
+./.env: line 3: ec2metadata: command not found
+./.env: line 4: etcdctl: command not found
+job: line 3: mytool: command not found
+job: 4: borg: not found
+job: line 5: zone: unbound variable
+restore: line 2: bucket: unbound variable
+restore: line 2: quokka: command not found
+/bin/sh: 1: zebra: not found`
+	if got := m.Output(printed); got != printed {
 		t.Errorf("got %q, want it unchanged", got)
 	}
 }
@@ -492,7 +579,7 @@ func maskedInEachWay(m *Masker, output string) []string {
 	for line := range strings.SplitSeq(output, "\n") {
 		byLine.WriteString(stream.Line(line) + "\n")
 	}
-	return []string{byLine.String(), m.Text(output), m.Text(m.Text(output))}
+	return []string{byLine.String(), m.Output(output), m.Output(m.Output(output))}
 }
 
 func TestWhatIsKnownOfSetXHidesNoMessage(t *testing.T) {
@@ -536,14 +623,14 @@ ssh node1 "sh -xc 'CLIENT_PASSWORD=Sesame-22 etcdctl get a'"
 			"Error: no leader":                                    "",
 			"[ ERROR ] no space left on device":                   "",
 			"/opt/job: line 4: : No such file or directory":       "",
-			"n1 : ok=2 failed=1":                                  "",
+			"n1    : ok=2 failed=1":                               "",
 			"the restore test has failed":                         "",
 			`level=fatal msg="no space left on device"`:           "",
 			"Main process exited, code=exited, status=1/FAILURE":  "",
 		} {
 			want = cmp.Or(want, output)
-			if once := m.Text(output); once != want || m.Text(once) != want {
-				t.Errorf("%s: got %q and then %q, want %q", prompt, once, m.Text(once), want)
+			if once := m.Output(output); once != want || m.Output(once) != want {
+				t.Errorf("%s: got %q and then %q, want %q", prompt, once, m.Output(once), want)
 			}
 		}
 	}

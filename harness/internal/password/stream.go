@@ -27,7 +27,7 @@ func (s *Stream) Part(text string) string {
 	if !s.echo.isRestricted && !s.echo.afterSetting {
 		return text
 	}
-	return s.Masker.textAfter(&echoFilter{isRestricted: s.echo.isRestricted, afterSetting: s.echo.afterSetting}, text)
+	return s.Masker.textAfter(new(s.echo), text)
 }
 
 // Line is like Masker.Text for the next line. It also masks a private key or an echoed value that began on an earlier line.
@@ -47,5 +47,6 @@ func (s *Stream) Line(line string) string {
 	default:
 		s.keyData = nil
 	}
+	s.echo.isOutput = true
 	return s.Masker.textAfter(&s.echo, line)
 }

@@ -1,9 +1,9 @@
 package password
 
 import (
+	"path"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -11,201 +11,134 @@ import (
 const beforeName = `[ \t]*(?:(?:export|readonly|declare -x)(?:[ \t]+\w+)*?[ \t]+)?`
 
 var (
-	// envFile matches names such as .env, .env-prod and prod.env.
-	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
-	// iniFile matches more than startsWithSection does: the first section may have punctuation, as in [program:etcd], or a comment.
-	iniFile = lazyregexp.New(`^(?:\s*[#;].*\n)*\s*\[\w[^\]\n]*\]`)
-	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
-	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
 	// envLine captures a name, and the rest of its line.
 	envLine = lazyregexp.New(`^` + beforeName + `(\w+)=(.*)`)
-	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
-	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
-	// writtenForShell matches a value that begins with a flag or with the syntax of a shell, whose words are meant as it reads them.
-	writtenForShell = lazyregexp.New("^(?:--\\S* |-\\w |[(']|\"?(?:`|\\$\\()|\\$\\w+ )")
-	// afterOperator matches a dollar sign, an operator or a blank, with the word after it. After a dollar sign, that is the name of a
-	// variable if there is one.
-	afterOperator = lazyregexp.New("\\$\\w+|[$\\s;&|<>`][^\\s;&|<>`$\"']+")
-	// hasPassword matches NAME:PASSWORD, also in a URL.
-	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
-	// hasCredential matches the value of an Authorization header, and a connection string with a password.
-	hasCredential = lazyregexp.New(`^(?:Bearer|Basic)[ \t]+\S+$|(?:^|[\s;.])(?i:password|pwd)=[^\s$]`)
-	// generatorAlphabet matches a text that has only the characters of common password generators.
-	generatorAlphabet = lazyregexp.New(`^[A-Za-z\d!@#$%^&*+-]+$`)
-	variableUse       = lazyregexp.New(`\$\w+`)
-	// startsLikePassword matches a value that has letters in both cases and then a digit, before any variable or slash.
-	startsLikePassword = lazyregexp.New(`^[^$/]*(?:[A-Z][^$/]*[a-z]|[a-z][^$/]*[A-Z])[^$/]*\d`)
 	// assignedDefault captures the name and the value in : "${NAME:=VALUE}".
 	assignedDefault = lazyregexp.New(`^\s*: "?\$\{(\w+):?=(.*)\}"?(?:\s+#.*|\s*)$`)
-	// startsWithPath matches the usual forms of a key's path.
-	startsWithPath = lazyregexp.New(`^"?(?:(?:~|\.\.?|\$\w+)?/|[a-z\d._-]+(?:/[a-z\d._-]+)+(?:[\s;"]|$)|[\w./-]+\.(?:pem|key|crt)(?:[\s;"]|$))`)
-	// plainVariableName matches a name in capitals, or in lower case with an underscore, whose words have digits only near their ends.
-	plainVariableName = lazyregexp.New(`^(?:[A-Z]+\d*[A-Z]?(?:_[A-Z]*\d*[A-Z]?)*|[a-z]+\d*(?:_[a-z]+\d*)+)$`)
-	// compoundName matches a name in any case whose words, which may be numbers, are joined by underscores.
-	compoundName = lazyregexp.New(`^[A-Za-z]+\d*(?:_[A-Za-z]*\d*)+$`)
-	// doubleQuoted captures the text in double quotes.
-	doubleQuoted = lazyregexp.New(`^"((?:\\.|[^"\\])*)`)
-	// shellExpansion matches a valid ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
-	shellExpansion = lazyregexp.New(`\$\{[#!]?\w+(?:[-:/#%^,\[+=?@][^}]*)?\}|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
+	// valueAndRest captures a value up to a comment or the next assignment, and then that assignment.
+	valueAndRest = lazyregexp.New(`^((?:"(?:\\.|[^"\\])*"|'[^']*')?.*?)(?:[ \t]+#.*|(?:[;&]*\s|;|&&)[\s;&]*(` + beforeName + `[A-Za-z_]\w*=[^=].*)|\s*)$`)
+	// quoted captures a text in double quotes. It matches one in single quotes too.
+	quoted = lazyregexp.New(`"((?:\\.|[^"\\])*)"?|'[^']*'?`)
 	// defaultValue captures the default in ${NAME:-VALUE}.
 	defaultValue = lazyregexp.New(`\$\{\w+:?[-=]([^${}]*(?:\$\w[^${}]*)*)\}`)
-	anotherName  = lazyregexp.New(`^[A-Za-z_]\w*=(?:[^=]|$)`)
+	// shellExpansion matches a valid ${…}, and $(…) unless it has one word with a digit in its middle, which may be a part of a password.
+	shellExpansion = lazyregexp.New(`\$\{[#!]?\w+(?:[-:/#%^,\[+=?@][^}]*)?\}|\$\((?:[^\d)]*\d*\)|[^)]*[^\w)][^)]*\)?)`)
+	// expandedWord matches a variable, and a command in backquotes. Both work in double quotes too.
+	expandedWord = lazyregexp.New("\\$\\w+|[$`][^\\s;&|<>`$\"']+")
+	// afterOperator matches an expandedWord, and an operator or a blank with the word after it.
+	afterOperator = lazyregexp.New(expandedWord.String() + "|[\\s;&|<>][^\\s;&|<>`$\"']+")
+	// nextCommand matches an operator that is written as in a script.
+	nextCommand = lazyregexp.New(`[ \t](?:&&?|\|\|?)[ \t]`)
+	variableUse = lazyregexp.New(`\$\w+`)
+	// endsWithText matches a text that does not end with a quote or a delimiter.
+	endsWithText = lazyregexp.New(`[^":/@=,]$`)
+
+	// hasPassword matches NAME:PASSWORD, also in a URL.
+	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
+	// evaluatesText matches a line that reads assignments from a command, as in `export $(cat .env)`.
+	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?\$\(`)
+	// hasNoAssignments matches the path of a file in which NAME=VALUE is a command of a task or is code, and never sourced.
+	hasNoAssignments = lazyregexp.New(`\.(?:ya?ml|json|py|pl|rb)(?:\.j2)?$`)
 )
 
+// Limits on what is read of one line.
 const (
-	maxAssignments = 20  // that are read on one line
-	maxShortParts  = 100 // that are remembered, because each takes a search of every output
+	maxAssignments = 20
+	maxWords       = 50 // of each value
 )
 
-// learnUnquotedValues remembers the parts of a password that a shell takes for a command, a file or a variable, and names in an
-// error. A file for Docker Compose needs no quotes.
+// unassignedWord is a word in a value that a shell does not assign. It takes the word for a program, a file or a variable, and
+// names it in an error. The author may have meant that, or may have left out the quotes, which systemd and `docker run` do not need.
+type unassignedWord struct {
+	text       string
+	isVariable bool
+	isSuspect  bool // it looks like a password, continues a secret, or is joined to its value by an operator
+}
+
+// learnUnquotedValues notes the unassigned words of a file. It masks at once those that are surely a part of a password.
 func (m *Masker) learnUnquotedValues(f file) {
-	if f.path == "" || document.MatchString(f.path) {
+	if f.path == "" || document.MatchString(f.path) || hasNoAssignments.MatchString(f.path) || f.language == program {
 		return
 	}
-	hasSettings := isSettingsFile(f)
+	name := strings.TrimSuffix(path.Base(f.path), ".j2")
+	m.unquoted.noteFile(name, f.text)
 	for before, line := range strings.Split(f.text, "\n") {
-		line = assignedDefault.ReplaceAllString(line, `$1="$2"`)
-		for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
-			var words []string
-			words, line = m.learnUnquotedValue(line, hasSettings)
-			if hasSettings {
-				m.noteDoubtful(f.path, before+1, words)
-			}
+		if words := m.unassignedIn(line); len(words) > 0 || (strings.Contains(line, "$(") && evaluatesText.MatchString(line)) {
+			m.unquoted.add(unquotedLine{file: name, number: before + 1, text: line, words: words})
 		}
 	}
 }
 
-// isSettingsFile reports whether a file is meant to assign variables, and not to run programs.
-func isSettingsFile(f file) bool {
-	isConf := strings.HasSuffix(f.path, ".conf") && !iniFile.MatchString(f.text)
-	return envFile.MatchString(f.path) || (!strings.HasPrefix(f.text, "#!") && (isConf || onlySettings.MatchString(f.text)))
-}
-
-// learnUnquotedValue learns from the assignment at the start of a line. It returns the words that are or may be parts of its value,
-// and the line from its next assignment on.
-func (m *Masker) learnUnquotedValue(line string, inSettings bool) (words []string, rest string) {
-	assignment := envLine.FindStringSubmatch(line)
-	if assignment == nil {
-		return nil, ""
-	}
-	name := assignment[1]
-	parts := valueAndRest.FindStringSubmatch(assignment[2])
-	written, rest := parts[1], parts[2]
-	if writtenForShell.MatchString(written) {
-		return nil, rest
-	}
-
-	v := unquotedValue{text: written}
-	v.isForKey = meaningOf(name).isKey && !startsWithPath.MatchString(written)
-	v.inSettings = inSettings && !shellExpansion.MatchString(written)
-	if quoted := doubleQuoted.FindStringSubmatch(written); quoted != nil {
-		v.text = quoted[1]
-		v.inDoubleQuotes = true
-	}
-	v.text = defaultValue.ReplaceAllString(v.text, `${1}""`)
-	v.text = shellExpansion.ReplaceAllString(v.text, `""`)
-	v.text = strings.ReplaceAll(v.text, "$(", "$")
-	v.isGenerated = v.inSettings && looksGenerated(v.text)
-	v.isForSecret = v.isGenerated || m.isForSecret(name, v.text)
-	sure, doubtful := v.partsOfPassword()
-	m.learnParts(sure...)
-	return append(sure, doubtful...), rest
-}
-
-func (m *Masker) learnParts(words ...string) {
-	for word := range strings.SplitSeq(strings.Join(words, mask), mask) { // a word with the mask in it would not be learned
-		if !allowlist.IsUsual(word) && (len(word) >= minLearned || len(m.short) < maxShortParts) {
-			m.learnLiteral(word)
-		}
-	}
-}
-
-// looksGenerated reports whether a value is like a generated password, and unlike a name with variables.
-func looksGenerated(value string) bool {
-	literal := variableUse.ReplaceAllString(value, "")
-	hasBothCases := literal != strings.ToLower(literal) && literal != strings.ToUpper(literal)
-	isMixed := strings.ContainsAny(literal, "!#^&") || (hasBothCases && strings.ContainsAny(literal, "0123456789"))
-	return isMixed && generatorAlphabet.MatchString(value) && !strings.Contains(value, "&&")
-}
-
-// isForSecret reports whether a variable is named or used like a secret, or has a login or a token.
-func (m *Masker) isForSecret(name, value string) bool {
-	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
-	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value)) ||
-		hasCredential.MatchString(value)
-}
-
-// unquotedValue is a value that does not begin with a single quote. Its text has "" in the place of each
-// shellExpansion, after its default if it has one.
-type unquotedValue struct {
-	text           string
-	inDoubleQuotes bool
-	isGenerated    bool // it is inSettings, and looks like a generated password
-	isForSecret    bool // it isGenerated, or its variable is for a secret
-	isForKey       bool // the variable is named like a key, and the value is no path
-	inSettings     bool // its file has settings (see isSettingsFile), and it has no shellExpansion
-}
-
-// partsOfPassword returns the words that a shell does not assign as they are. The variable's name or the word's form shows that
-// the first are parts of a password. The doubtful ones may be a program or a variable too.
-func (v unquotedValue) partsOfPassword() (sure, doubtful []string) {
-	hasLoneAmpersand := !strings.Contains(v.text, "&&") && !strings.Contains(v.text, ">&")
-	for _, at := range afterOperator.FindAllStringIndex(v.text, -1) {
-		operator := v.text[at[0]]
-		word := v.text[at[0]+1 : at[1]]
-		beforeHost, _, _ := strings.Cut(word, "@")
-		isBlank := operator == ' ' || operator == '\t'
-
-		var isPart bool
-		mayBePart := true
-		switch {
-		case operator == '$', operator == '`':
-			isPart, mayBePart = v.isPartOfExpansion(at[0], word)
-		case anotherName.MatchString(word), v.inDoubleQuotes:
-			mayBePart = false
-		case isBlank && v.inSettings:
-			isPart = v.isForSecret || v.isForKey || isMixedCaseSecret(word) || isLongRandom(word)
-		case isBlank:
-			isPart = isLongRandom(word) || (v.isForSecret && (isMixedCaseSecret(word) || (at[0] == 0 && LooksSecret(word))))
-		case operator == '&' && hasLoneAmpersand: // a script has a blank after a background job
-			isPart = true
-		default:
-			isPart = v.isForSecret || (v.isForKey && v.inSettings) || LooksSecret(beforeHost)
-		}
-		if isPart {
-			sure = append(sure, word)
-		} else if mayBePart {
-			doubtful = append(doubtful, word)
-		}
-		if isBlank && !v.inSettings && !v.inDoubleQuotes { // the arguments of a command follow
+// unassignedIn returns the unassigned words of the assignments with which a line begins.
+func (m *Masker) unassignedIn(line string) (words []unassignedWord) {
+	for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
+		assignment := envLine.FindStringSubmatch(assignedDefault.ReplaceAllString(line, `$1="$2"`))
+		if assignment == nil {
 			break
 		}
+		parts := valueAndRest.FindStringSubmatch(assignment[2])
+		words = append(words, m.unassignedWords(assignment[1], parts[1])...)
+		line = parts[2]
 	}
-	return sure, doubtful
+	return words
 }
 
-// isMixedCaseSecret reports whether a word looks like a password and has a capital, unlike python311.
-func isMixedCaseSecret(word string) bool { return LooksSecret(word) && word != strings.ToLower(word) }
+// unassignedWords returns those of one value.
+func (m *Masker) unassignedWords(name, value string) (words []unassignedWord) {
+	if strings.HasPrefix(value, "(") { // an array
+		return nil
+	}
+	isForSecret := m.isForSecret(name, value)
+	value = plainWords(value)
+	if at := nextCommand.FindStringIndex(value); at != nil {
+		value = value[:at[0]]
+	}
 
-// isPartOfExpansion reports whether the word after a dollar sign or a backquote at an offset is a part of a password, or may be.
-func (v unquotedValue) isPartOfExpansion(offset int, word string) (is, mayBe bool) {
-	follows := func(characters string) bool {
-		return offset == 0 || strings.ContainsAny(v.text[offset-1:offset], characters)
+	for _, at := range afterOperator.FindAllStringIndex(value, maxWords) {
+		operator := value[at[0]]
+		before := value[:at[0]]
+		word := unassignedWord{text: value[at[0]+1 : at[1]], isVariable: operator == '$'}
+
+		isInFirstWord := !strings.ContainsAny(before, " \t")
+		isJoined := isInFirstWord && strings.IndexByte(";&|<>", operator) >= 0 && !strings.HasSuffix(before, "&")
+		continuesText := endsWithText.MatchString(variableUse.ReplaceAllString(before, `"`)) || (before == "" && !word.isVariable)
+		word.isSuspect = isJoined || LooksSecret(word.text) || (isForSecret && continuesText)
+		words = append(words, word)
+
+		isInsideWord := continuesText && (isJoined || word.isVariable) && !strings.ContainsAny(before[max(0, len(before)-1):], "-_.")
+		if isForSecret && isInFirstWord && ((isInsideWord && !isVariableName(word.text)) || isMixedCaseSecret(word.text)) {
+			m.learnUncommonPart(word.text)
+		}
 	}
-	beginsPart := follows(`:/@=, "`)
-	beginsWord := beginsPart || follows("-_.")
-	isConstant := strings.Contains(word, "_") && word == strings.ToUpper(word)
-	isInsideWord := !beginsWord && !isConstant && !strings.HasPrefix(v.text, "$")
-	switch {
-	case v.isForSecret && isInsideWord:
-		return true, true
-	case plainVariableName.MatchString(word), beginsWord && compoundName.MatchString(word):
-		return false, false
-	case beginsPart, beginsWord && !v.inSettings: // the usual places of a variable
-		// A generated password may contain @. In user@$host, the variable's name rarely looks like a password.
-		followsAt := offset > 0 && follows("@")
-		return v.isGenerated || (v.isForSecret && LooksSecret(word)), isLongRandom(word) || (followsAt && isMixedCaseSecret(word))
-	}
-	return v.isForSecret || LooksSecret(word), isInsideWord || startsLikePassword.MatchString(v.text)
+	return words
+}
+
+// plainWords returns a value with quotes in the place of each shellExpansion, of each text in single quotes, and of the blanks and
+// operators in double quotes.
+func plainWords(value string) string {
+	value = defaultValue.ReplaceAllString(value, `${1}`)
+	value = shellExpansion.ReplaceAllString(value, `''`)
+	value = strings.ReplaceAll(value, "$(", "$")
+	return quoted.ReplaceAllStringFunc(value, func(text string) string {
+		if text[0] == '\'' {
+			return `""`
+		}
+		return strings.Map(func(r rune) rune {
+			if strings.ContainsRune(" \t;&|<>'", r) {
+				return '"'
+			}
+			return r
+		}, text)
+	})
+}
+
+// isForSecret reports whether a variable is named or used like a secret, or has a login.
+func (m *Masker) isForSecret(name, value string) bool {
+	isLogin := m.kindOf(name) == login || strings.Contains(value, "://")
+	return m.kindOf(name) == whole || meaningOf(name).isSecret || (isLogin && hasPassword.MatchString(value))
+}
+
+// isMixedCaseSecret reports whether a word looks like a password and has both cases, unlike python311, S3 and Node_2.
+func isMixedCaseSecret(word string) bool {
+	return LooksSecret(word) && word != strings.ToLower(word) && word != strings.ToUpper(word) && !strings.Contains(word, "_")
 }

@@ -14,6 +14,7 @@ func (m *Masker) LearnVariables(env []string) {
 	for _, pair := range env {
 		name, value, _ := strings.Cut(pair, "=")
 		assignment := name + "='" + strings.ReplaceAll(value, "'", "") + "'"
+		m.settings.noteAssigned(assignment)
 		m.learn(assignment) // the password in a URL or a login
 		f := newFile("", assignment)
 		isSecret := len(f.replaceable(slices.Concat(f.secrets()))) > 0 || (isDoubtfulName(name) && len(f.suspectLines(nil)) > 0)

@@ -78,7 +78,7 @@ func (p *Probe) check(ctx context.Context) result {
 	case out.ExitCode != 0:
 		r.state = harness.ApplicationState{At: begun, Status: harness.ApplicationDown, Text: p.failure("its check", out, checkTimeout)}
 	default:
-		r.state = harness.ApplicationState{At: p.recorder.Now(), Status: harness.ApplicationUp, Text: p.oneLine(out.Stdout)}
+		r.state = harness.ApplicationState{At: p.recorder.Now(), Status: harness.ApplicationUp, Text: oneLine(p.masked(out.Stdout))}
 		r.passes = p.last().passes + 1
 	}
 	return r
@@ -91,16 +91,19 @@ func (p *Probe) failure(subject string, out harness.Output, limit time.Duration)
 		text = fmt.Sprintf("%s on %s does not finish within %.0f s", subject, p.app.Host, limit.Seconds())
 	}
 	if printed := cmp.Or(strings.TrimSpace(out.Stderr), strings.TrimSpace(out.Stdout)); printed != "" {
-		text += ": " + p.oneLine(words.LastLine(printed))
+		text += ": " + oneLine(words.LastLine(p.masked(printed)))
 	}
 	return text
 }
 
-// oneLine returns a command's output as one short line. It masks passwords before truncating, because a partial password would
-// not be recognised.
-func (p *Probe) oneLine(printed string) string {
-	masked := p.recorder.Passwords.Text(strings.ToValidUTF8(printed, "�"))
-	return words.Clip(strings.Join(strings.Fields(masked), " "), maxOutput)
+// masked returns a command's output without passwords. It must be whole, because a part of a password would not be recognised.
+func (p *Probe) masked(printed string) string {
+	return p.recorder.Passwords.Output(strings.ToValidUTF8(printed, "�"))
+}
+
+// oneLine returns a text as one short line.
+func oneLine(text string) string {
+	return words.Clip(strings.Join(strings.Fields(text), " "), maxOutput)
 }
 
 func (p *Probe) last() result {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
@@ -24,13 +25,12 @@ type HostLog struct {
 	host  string
 	broke func(error) // called if the log cannot be written
 	full  func()      // called if etcd logs that the disk is full
-	// mask removes the known secrets from each write, because the log of a killed drill is not masked afterwards.
-	mask func(string) string
 
 	peering chan struct{} // closed when etcd first logs servesPeers
 	peered  sync.Once
 
 	mu       sync.Mutex
+	masked   password.Log // masks each line at once, because the log of a killed drill is not masked afterwards
 	file     *files.Record
 	withheld *withheldLog // redacts the log before writing to file; nil: no redaction
 	boot     int64        // the size of the log when the host last booted
@@ -53,7 +53,7 @@ const tailBytes = 4096
 
 // newHostLog creates the log of a host in a run directory. broke is called if the log cannot be written, and full if etcd
 // reports a full disk.
-func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, error) {
+func newHostLog(dir, host string, passwords *password.Masker, broke func(error), full func()) (*HostLog, error) {
 	parent := filepath.Join(dir, "hosts", host)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory for %s's log: %w", host, err)
@@ -62,7 +62,7 @@ func newHostLog(dir, host string, broke func(error), full func()) (*HostLog, err
 	if err != nil {
 		return nil, fmt.Errorf("open %s's log: %w", host, err)
 	}
-	return &HostLog{host: host, broke: broke, full: full, mask: unchanged, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
+	return &HostLog{host: host, broke: broke, full: full, masked: password.Log{Masker: passwords}, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
 }
 
 // beginWithholding starts redacting the stored log, and writes the unredacted log to path.
@@ -87,29 +87,33 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.readLines(p)
-	l.tail = append(l.tail, p...)
-	// The message may be split between the previous write and this one.
-	l.elections += bytes.Count(l.tail[max(0, len(l.tail)-len(p)-len(startsElection)+1):], []byte(startsElection))
+	if err := l.store(l.masked.Add(p)); err != nil {
+		l.broke(err)
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// store saves masked lines; l.mu is held.
+func (l *HostLog) store(lines string) error {
+	if lines == "" {
+		return nil
+	}
+	l.tail = append(l.tail, lines...)
 	if extra := len(l.tail) - tailBytes; extra > 0 {
 		l.tail = append(l.tail[:0], l.tail[extra:]...)
-	}
-	if bytes.Contains(l.tail, []byte(servesPeers)) {
-		l.peered.Do(func() { close(l.peering) })
 	}
 	var to io.Writer = l.file
 	if l.withheld != nil {
 		to = l.withheld
 	}
-	n := len(p)
-	_, err := io.WriteString(to, l.mask(string(p)))
-	if err != nil {
-		n = 0
-		err = fmt.Errorf("save the log of etcd on %s: %w", l.host, err)
-		l.broke(err)
-	}
+	_, err := io.WriteString(to, lines)
 	close(l.more)
 	l.more = make(chan struct{})
-	return n, err
+	if err != nil {
+		return fmt.Errorf("save the log of etcd on %s: %w", l.host, err)
+	}
+	return nil
 }
 
 // readLines passes each line that p completes to the readers of the log.
@@ -121,6 +125,10 @@ func (l *HostLog) readLines(p []byte) {
 		if part[len(part)-1] == '\n' {
 			l.peers.read(l.partial)
 			l.rejection.read(l.partial)
+			l.elections += bytes.Count(l.partial, []byte(startsElection))
+			if bytes.Contains(l.partial, []byte(servesPeers)) {
+				l.peered.Do(func() { close(l.peering) })
+			}
 			l.partial = l.partial[:0]
 		}
 	}
@@ -139,6 +147,9 @@ func (l *HostLog) Path() string {
 func (l *HostLog) CameUp() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if err := l.store(l.masked.End()); err != nil {
+		l.broke(err)
+	}
 	l.boot = l.file.Size()
 	if l.withheld != nil {
 		l.boot = l.withheld.completeSize
@@ -211,8 +222,9 @@ func (l *HostLog) Intact() error {
 func (l *HostLog) Close() (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	err = l.store(l.masked.End())
 	if l.withheld != nil {
-		err = l.withheld.close()
+		err = errors.Join(err, l.withheld.close())
 	}
 	return errors.Join(err, l.file.Close())
 }

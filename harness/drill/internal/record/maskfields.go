@@ -97,6 +97,8 @@ func (r *Recorder) maskStrings(v reflect.Value, mask stringEdit) {
 			return nil
 		case slices.Contains(searched, typ.Name()):
 			return r.Passwords.Known
+		case field == "JobRun.Output":
+			return r.Passwords.Output
 		}
 		return outer
 	})

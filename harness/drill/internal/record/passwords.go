@@ -46,7 +46,9 @@ func (r *Recorder) maskStep(s harness.StepRecord) harness.StepRecord {
 	s.Command = r.Passwords.Command(s.Command)
 	s.Expanded = r.Passwords.Command(s.Expanded)
 	s.Input = r.Passwords.Input(s.Command, s.Input)
-	r.maskTexts(&s.Name, &s.Output.Stdout, &s.Output.Stderr, &s.Error)
+	s.Output.Stdout = r.Passwords.Output(s.Output.Stdout)
+	s.Output.Stderr = r.Passwords.Output(s.Output.Stderr)
+	r.maskTexts(&s.Name, &s.Error)
 	return s
 }
 

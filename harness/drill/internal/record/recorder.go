@@ -65,11 +65,10 @@ func (r *Recorder) Log(host string) (*HostLog, error) {
 	if l, ok := r.logs[host]; ok {
 		return l, nil
 	}
-	l, err := newHostLog(r.Dir, host, func(err error) { r.Broke(host, err) }, func() { r.NoSpace(host) })
+	l, err := newHostLog(r.Dir, host, &r.Passwords, func(err error) { r.Broke(host, err) }, func() { r.NoSpace(host) })
 	if err != nil {
 		return nil, err
 	}
-	l.mask = r.Passwords.Known
 	if r.Output != nil {
 		if err := l.beginWithholding(r.Output, filepath.Join(r.DataDir, host+".log")); err != nil {
 			return nil, errors.Join(err, l.Close())

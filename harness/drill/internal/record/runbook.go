@@ -56,9 +56,9 @@ func (r *Recorder) Shortened(f harness.StepFailure, redact func(string) string) 
 		*command = words.Clip(strings.Join(strings.Fields(r.Passwords.Command(redact(*command))), " "), maxFailedCommand)
 	}
 	f.Task = r.Passwords.Text(redact(f.Task))
-	printed := r.Passwords.Text(redact(f.Output))
+	printed := r.Passwords.Output(redact(f.Output))
 	f.Output = words.ErrorIn(printed)
 	f.FirstError = words.FirstError(printed)
-	f.Messages = words.ClipMiddle(r.Passwords.Text(redact(f.Messages)), maxMessages)
+	f.Messages = words.ClipMiddle(r.Passwords.Output(redact(f.Messages)), maxMessages)
 	return f
 }

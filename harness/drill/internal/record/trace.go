@@ -6,6 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -36,6 +37,7 @@ func (r *Recorder) maskTrace(trace *harness.RunbookTrace, redact func(string) st
 
 func (r *Recorder) maskJobTrace(t *harness.JobTrace) {
 	m := traceMasker{passwords: &r.Passwords, redact: unchanged}
+	m.learnSourced(t.Commands)
 	t.Sightings = edited(t.Sightings, m.sighting)
 	t.Commands = m.commands(t.Commands)
 	t.Line.Text = words.Clip(m.passwords.Code(t.Line.Text, ""), maxTracedCommand)
@@ -52,7 +54,7 @@ type traceMasker struct {
 }
 
 func (m traceMasker) sighting(s *harness.Sighting) {
-	m.passwords.LearnMissing(s.Missing.Name)
+	LearnMissing(m.passwords, *s)
 	// The program's name may show that an argument is a password, as with sshpass -p.
 	program := strings.ReplaceAll(cmp.Or(s.Program, s.Missing.Name), " ", "")
 	_, args, _ := strings.Cut(m.passwords.Command(m.redact(program+" "+s.Args)), " ")
@@ -64,7 +66,26 @@ func (m traceMasker) sighting(s *harness.Sighting) {
 	s.Confirmed = editedCopy(s.Confirmed, m.lack)
 }
 
+// LearnMissing tells a masker what a sighting has missed, and where.
+func LearnMissing(passwords *password.Masker, s harness.Sighting) {
+	at := location.Parse(s.Line).Innermost()
+	passwords.LearnMissing(s.Missing.Name, at.File, at.Line)
+}
+
 func (m traceMasker) lack(l *harness.Lack) { l.Name = words.Clip(m.text(l.Name), maxSightingText) }
+
+// learnSourced tells the masker which commands of a job are in a sourced file.
+func (m traceMasker) learnSourced(all []harness.TracedCommand) {
+	sourcesAt := map[string]bool{}
+	for _, c := range all {
+		if stack := location.Parse(c.Place); sourcesAt[stack.Callers().String()] {
+			m.passwords.LearnSourced(stack.Innermost().File, c.Text)
+		}
+		if program, _, _ := strings.Cut(c.Text, " "); program == "." || program == "source" {
+			sourcesAt[c.Place] = true
+		}
+	}
+}
 
 func (m traceMasker) commands(all []harness.TracedCommand) []harness.TracedCommand {
 	var earlier strings.Builder
@@ -72,12 +93,13 @@ func (m traceMasker) commands(all []harness.TracedCommand) []harness.TracedComma
 		c.Text = words.Clip(m.passwords.Code(m.redact(c.Text), earlier.String()), maxTracedCommand)
 		c.Output = m.output(c.Output)
 		earlier.WriteString(c.Text + "\n")
+		// No check reads an assigned value, and it may come from a file of secrets, as with eval "$(cat .env)".
+		c.Text = password.WithoutValues(c.Text)
 	})
 }
 
 func (m traceMasker) shell(s *harness.TracedShell) {
-	// No check reads an assigned value, and it may come from a file of secrets, as with eval "$(cat .env)".
-	s.Commands = edited(m.commands(s.Commands), func(c *harness.TracedCommand) { c.Text = password.WithoutValues(c.Text) })
+	s.Commands = m.commands(s.Commands)
 	s.Awaited = edited(s.Awaited, m.sighting)
 	s.LastError = words.Clip(m.text(s.LastError), maxTracedCommand)
 }
@@ -89,7 +111,7 @@ func (m traceMasker) step(s *harness.TracedStep) {
 }
 
 func (m traceMasker) output(printed string) string {
-	printed = m.text(printed)
+	printed = m.passwords.Output(m.redact(printed))
 	return printed[max(0, len(printed)-maxTracedOutput):]
 }
 

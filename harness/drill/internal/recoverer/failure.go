@@ -99,7 +99,7 @@ func (p *Procedure) lastCall(runbook harness.StepRecord) harness.StepFailure {
 }
 
 func (p *Procedure) masked(text string) string {
-	return p.Recorder.Passwords.Text(p.Site.Backups.Store.Secrets.Redact(text))
+	return p.Recorder.Passwords.Output(p.Site.Backups.Store.Secrets.Redact(text))
 }
 
 // lastLineFirst returns the last line of output, which usually gives the reason for a failure, followed by a few preceding lines.

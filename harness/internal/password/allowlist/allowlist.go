@@ -32,14 +32,20 @@ var usual = sync.OnceValue(func() map[string]bool {
 // IsUsual reports whether a word is one of the usual words of messages.
 func IsUsual(word string) bool { return usual()[normalized(word)] }
 
+// HasSystemError reports whether a text has the error of a system call.
+func HasSystemError(text string) bool {
+	text = strings.ToLower(text)
+	return slices.ContainsFunc(systemErrors(), func(message string) bool { return strings.Contains(text, message) })
+}
+
 // systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
-func systemErrors() (texts []string) {
+var systemErrors = sync.OnceValue(func() (texts []string) {
 	const last = 132 // ERFKILL of Linux
 	for errno := syscall.Errno(1); errno <= last; errno++ {
-		texts = append(texts, errno.Error())
+		texts = append(texts, strings.ToLower(errno.Error()))
 	}
 	return texts
-}
+})
 
 // Add adds the words of texts.
 func (l *List) Add(texts ...string) {
@@ -53,6 +59,13 @@ func (l *List) Add(texts ...string) {
 			l.added[normalized(word)] = true
 		}
 	}
+}
+
+// WasAdded reports whether Add has got a word.
+func (l *List) WasAdded(word string) bool {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	return l.added[normalized(word)]
 }
 
 // Has reports whether ReplaceOthers keeps all of a text.

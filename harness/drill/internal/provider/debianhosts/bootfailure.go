@@ -82,7 +82,7 @@ func failingHealthChecks(inspected string, withhold func(string) string) (failur
 		command := strings.Join(masker.Args(test[1:]), " ")
 		last := log[len(log)-1]
 		failure := fmt.Sprintf("the health check %q of the container %s fails with status %d", command, strings.TrimPrefix(c.Name, "/"), last.ExitCode)
-		if printed := words.LastLine(masker.Text(last.Output)); printed != "" {
+		if printed := words.LastLine(masker.Output(last.Output)); printed != "" {
 			failure += fmt.Sprintf(": %q", words.Clip(withhold(printed), 300))
 		}
 		failures = append(failures, failure)

@@ -2,7 +2,6 @@ package debianhosts
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -98,8 +98,10 @@ func (p *Provider) Journal(ctx context.Context, host string, lines int) string {
 	if command == "" {
 		return p.nodes.Journal(ctx, h, lines)
 	}
-	out, _ := h.Run(ctx, fmt.Sprintf("%s | tail -n %d", command, lines))
-	return strings.TrimSpace(out.Stdout)
+	out, _ := h.Run(ctx, command)
+	log := password.Log{Masker: &p.site.Recorder.Passwords} // the last lines do not show whether they are a part of a value
+	all := strings.Split(strings.TrimSpace(log.Add([]byte(out.Stdout))+log.End()), "\n")
+	return strings.Join(all[max(0, len(all)-lines):], "\n")
 }
 
 // FindScript returns a script that lists the files large enough to be a database or a write-ahead log, except Debian's system

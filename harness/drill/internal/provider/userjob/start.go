@@ -92,7 +92,7 @@ const maxQuote = 300
 
 // errorIn returns the error in a job's output. It is chosen as for a command of a runbook.
 func errorIn(s *site.Site, output string) string {
-	return words.Clip(words.ErrorIn(s.Recorder.Passwords.Text(output)), maxQuote)
+	return words.Clip(words.ErrorIn(s.Recorder.Passwords.Output(output)), maxQuote)
 }
 
 func lastLine(output string) string {

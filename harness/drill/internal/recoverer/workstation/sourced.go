@@ -24,8 +24,10 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	if !isSourced {
 		return
 	}
+	file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+	t.secrets.passwords.LearnSourced(file, e.text)
 	if t.sourced != nil {
-		t.sourced.Store(location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File, true)
+		t.sourced.Store(file, true)
 	}
 
 	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)
@@ -43,6 +45,9 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 func (t *trace) prepareMasking(e event) {
 	t.mayLag = t.mayLag || e.job != "" || errorRelay.MatchString(e.text)
 	t.hasOwnOutput = false
+	if t.secrets.passwords != nil && traced.OnlyPrints(e.text) {
+		t.secrets.passwords.KeepCommand(e.text) // not its expansion, which may be a value that no program uses
+	}
 
 	asks := func(c shellscan.Call) bool { return c.Is(shellscan.Asks) }
 	works := traced.Works(harness.TracedCommand{Text: e.text, Function: e.function})

@@ -41,7 +41,7 @@ echo loaded
 			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script, "settings": settings,
 		}))
 
-		got := "\n" + tr.secrets.passwords.Text(printed.String())
+		got := "\n" + tr.secrets.passwords.Output(printed.String())
 		for _, c := range tr.recent {
 			got += fmt.Sprintln(c.event.text, c.event.expanded)
 		}
@@ -84,7 +84,7 @@ func runWithProgress(t *testing.T, script string) (shown string, ofCommands stri
 
 	var masked strings.Builder
 	for _, c := range tr.recent.script() {
-		masked.WriteString(out.Masker.Text(c.Output))
+		masked.WriteString(out.Masker.Output(c.Output))
 	}
 	return out.shown.String(), masked.String()
 }
