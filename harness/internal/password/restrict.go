@@ -20,6 +20,7 @@ var (
 	// snapshotOrUnit captures the name of a snapshot or of a systemd unit.
 	snapshotOrUnit = lazyregexp.New(`([\w@.-]+\.(?:db(?:\.(?:age|gpg|gz|part|xz|zst))*|service|socket|timer|target|mount))\.?(?:$|[^\w.-])`)
 	leadingPrompt  = lazyregexp.New(`^\s*\++ `)
+	aroundMask     = lazyregexp.New(`\S*\*\*\*(?:\S*(?: +\S*\*\*\*)?)*`)
 	// longNumber matches a word that has more digits than a line number or a status, such as a PIN or an address.
 	longNumber = lazyregexp.New(`\d{4}|\d\.\d+\.\d`)
 )
@@ -31,7 +32,7 @@ func (m *Masker) restrict(line string) string {
 	switch {
 	case hasSystemError(line), etcdEntry.MatchString(line):
 		return m.keepVocabulary(line)
-	case namesProblem(line):
+	case namesProblem(line), strings.Contains(line, ".service"): // systemd reports each start and stop
 		return m.keepCommonWords(line)
 	}
 	if prompt := leadingPrompt.FindString(line); prompt != "" {
@@ -79,9 +80,10 @@ func (m *Masker) keepProgram(command string) string {
 	return m.keepOwnWords(command)
 }
 
-// keepOwnWords masks the words that do not come from the user's commands.
+// keepOwnWords masks each text between blanks that has a word which does not come from the user's commands.
 func (m *Masker) keepOwnWords(text string) string {
-	return allowlist.Replace(m.replaceSpans(text, nil), mask, func(word string) bool {
+	text = allowlist.Replace(m.replaceSpans(text, nil), mask, func(word string) bool {
 		return letter.MatchString(word) && !m.vocabulary.WasAdded(word)
 	})
+	return aroundMask.ReplaceAllString(text, mask)
 }
