@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -54,7 +55,7 @@ func learnMissingPrograms(masker *password.Masker, warnings []reports.PlanWarnin
 			continue
 		}
 		for _, program := range w.Items {
-			masker.LearnMissing(program.Name, "", 0)
+			masker.LearnMissing(program.Name, location.Frame{})
 		}
 	}
 }

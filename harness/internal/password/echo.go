@@ -12,10 +12,11 @@ const builtinWithValues = `(?::|eval|'\['|\[\[?|test) `
 // commandWithValues matches the start of a command that only assigns or tests values.
 const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 
+// shellOptions matches a command that sets a shell's options, up to the letter of one.
+const shellOptions = `(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*`
+
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
-	// afterDefaultPrompt captures a command that has values. A program such as pdsh or journalctl may put text before the prompt.
-	afterDefaultPrompt = lazyregexp.New(`\+ (` + commandWithValues + `)`)
 	// testsFile matches the test of one file, whose path stays visible.
 	testsFile = lazyregexp.New(`^(?:'\['|\[\[?|test) (?:'?!'? )?-[bcdefhLprsSwx] \S+(?: '?\]\]?'?)?$`)
 	// echoedValue matches the text before the first value, whatever follows the plus sign in PS4. `: "${NAME:=VALUE}"` prints no name.
@@ -23,9 +24,9 @@ var (
 	// beforeProgram captures what follows the unquoted assignments at the start of a command.
 	beforeProgram = lazyregexp.New(`^(?:\w+=[^\s']* )+(.+)`)
 
-	startsTrace   = lazyregexp.New(`(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*[xv]|xtrace|-o verbose`)
-	defaultPrompt = lazyregexp.New(`(?:^|[\s"])\++ `)
-	colour        = lazyregexp.New(`(?:\\e|\\033|\x1b+)\[[\d;]*m|\\[\[\]]|[\x01\x02]`)
+	startsTrace   = lazyregexp.New(shellOptions + `[xv]|xtrace|-o verbose`)
+	startsVerbose = lazyregexp.New(shellOptions + `v|-o verbose`)
+	anyPrompt     = lazyregexp.New(`(?:^|[\s"])\++ `)
 )
 
 // echoFilter masks the values that a shell echoes. That includes each assignment and each test under `set -x`, because the output
@@ -34,14 +35,14 @@ var (
 // dash prints a value without quotes, and so does bash in [[ ]]. Its later lines can have the same bytes as any other output, even
 // as the next command. So the filter does not look for the end of a value. It restricts all the rest: see Masker.restrict.
 type echoFilter struct {
-	isOutput     bool // a program has printed the text, so findValue applies
+	isOutput     bool // a program has printed the text, so maskPrintedValue applies
 	isRestricted bool // a value has begun
 	afterSetting bool // NAME= of one of the fileSettings has been printed, so their words are masked
 }
 
 // apply masks the next lines of a text.
 func (f *echoFilter) apply(m *Masker, text string) string {
-	mayHaveValue := strings.ContainsAny(text, "+=") || (f.isOutput && m.mayTrace)
+	mayHaveValue := strings.ContainsAny(text, "+=") || m.mayTrace || len(m.prompts) > 0
 	if !mayHaveValue && !f.isRestricted && !f.afterSetting {
 		return text
 	}
@@ -92,12 +93,12 @@ func (f *echoFilter) withoutSettings(m *Masker, line string) string {
 	return line[:at] + m.maskSettings(line[at:])
 }
 
-// maskEcho masks the values in a line of `set -x` whose prompt has a plus sign, and reports whether it is such a line.
+// maskEcho masks the values in a line of `set -x` whose prompt is known or has a plus sign, and reports whether it is such a line.
 func (m *Masker) maskEcho(line string) (masked string, isEcho bool) {
 	var visible, command string
-	if at := afterDefaultPrompt.FindStringSubmatchIndex(line); at != nil {
-		command = line[at[2]:]
-		visible = line[:at[3]]
+	if at := m.prompts.find(line); at >= 0 {
+		command = line[at:]
+		visible = line[:at] + hasValues.FindString(command)
 	} else if !strings.HasPrefix(line, "+  ") { // an indented line of a diff
 		_, command, _ = strings.Cut(line, " ")
 		visible = echoedValue.FindString(line)

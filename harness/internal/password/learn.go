@@ -30,7 +30,9 @@ func (m *Masker) KeepVisible(names ...string) {
 	defer m.mu.Unlock()
 	m.public = append(m.public, names...)
 	m.vocabulary.Add(names...)
-	m.noteSpelledOut(names...)
+	for _, name := range names { // as in --initial-cluster
+		m.spelledOut.Store(name, nil)
+	}
 }
 
 // LearnFile remembers the values that Redact would replace in a file, the tokens in its URLs, and the values of the variables
@@ -71,10 +73,11 @@ func (m *Masker) learnIfShell(text string) {
 	m.learnSettings(text)
 }
 
-// learnShellUse notes whether a text turns on `set -x` or `set -v`, whether it sets their prompt, and which files it sources.
+// learnShellUse notes whether a text turns on `set -x` or `set -v`, with which prompt, and which files it sources.
 func (m *Masker) learnShellUse(text string) {
 	m.mayTrace = m.mayTrace || startsTrace.MatchString(text)
-	m.setsPrompt = m.setsPrompt || strings.Contains(text, "PS4")
+	m.isVerbose = m.isVerbose || (m.mayTrace && startsVerbose.MatchString(text))
+	m.prompts.learn(text)
 	m.unquoted.noteSourceCommands(text)
 }
 

@@ -7,8 +7,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// etcdEntry matches the start of an entry in etcd's log: as JSON, in zap's console format, and in the two formats of etcd 3.4.
-var etcdEntry = lazyregexp.New(`^(?:\{"level":|\S+\t[a-z]+\t|\S+ \S+ [A-Z] \| |raft\d{4}/)`)
+var (
+	// etcdEntry matches the start of an entry in etcd's log: as JSON, in zap's console format, and in the two formats of etcd 3.4.
+	etcdEntry = lazyregexp.New(`^(?:\{"level":"\w+","ts":|[\dT:.+Z-]{20,}\t(?:debug|info|warn|error|panic|fatal)\t\S+\s|` +
+		`[\d-]{10} [\d:.]{15} [A-Z] \| |raft\d{4}/\d\d/)`)
+	// stackLine matches a line of Go's stack dump.
+	stackLine = lazyregexp.New(`^(?:panic: |fatal error: |\[signal SIG|goroutine \d+ |created by \S+\.|\t\S+\.(?:go|s):\d|[\w./%-]+\.\S+\([^=]*\)\s*$)`)
+)
 
 // maxLogLine is the length in bytes above which an incomplete line is masked without waiting for its end.
 const maxLogLine = 1 << 20
@@ -46,20 +51,14 @@ func (l *Log) End() string {
 func (l *Log) mask(lines string) string {
 	var masked strings.Builder
 	for line := range strings.Lines(lines) {
-		if !etcdEntry.MatchString(line) {
-			line = l.maskEcho(line)
+		switch {
+		case etcdEntry.MatchString(line): // the script has started etcd
+			l.echo = echoFilter{}
+		case !stackLine.MatchString(line):
+			l.echo.isOutput = true
+			line = l.Masker.textAfter(&l.echo, line)
 		}
 		masked.WriteString(line)
 	}
 	return l.Masker.Known(masked.String())
-}
-
-// maskEcho masks a line that is not an entry. If no script traces, NAME=VALUE is more likely a part of a stack dump.
-func (l *Log) maskEcho(line string) string {
-	m := l.Masker
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.learnFromError(line)
-	l.echo.isOutput = m.mayTrace
-	return l.echo.apply(m, line)
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 )
 
 // mask is the text that replaces a password.
@@ -30,14 +31,16 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	mayTrace   bool // a script turns on `set -x` or `set -v`
-	setsPrompt bool // a script sets PS4
-	settings   fileSettings
-	unquoted   unquotedFiles
+	mayTrace  bool // a script turns on `set -x` or `set -v`
+	isVerbose bool // a script turns on `set -v`
+	prompts   prompts
+	lastError location.Frame // the place of a shell's last error
+	settings  fileSettings
+	unquoted  unquotedFiles
 	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
 	// commands, and the variables, paths and servers in the user's files.
 	vocabulary allowlist.List
-	spelledOut sync.Map // its keys are the literal words of the user's commands, in their own case
+	spelledOut sync.Map // its keys are the names that the user's commands have before an equals sign
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable
@@ -119,12 +122,12 @@ func (m *Masker) Output(output string) string {
 // ClippedOutput is like Output, if the line on which a value begins may be missing.
 func (m *Masker) ClippedOutput(output string) string {
 	m.mu.Lock()
-	hasTrace := m.mayTrace && (m.setsPrompt || defaultPrompt.MatchString(output))
+	hasTrace := m.mayTrace && (len(m.prompts) > 0 || anyPrompt.MatchString(output))
 	m.mu.Unlock()
 	return m.textAfter(&echoFilter{isOutput: true, isRestricted: hasTrace}, output)
 }
 
-// textAfter is Text for a part of an output. The filter has seen the parts before it.
+// textAfter masks the next part of a text. The filter has seen the parts before it.
 func (m *Masker) textAfter(filter *echoFilter, text string) string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -135,7 +138,7 @@ func (m *Masker) textAfter(filter *echoFilter, text string) string {
 		}
 		m.learnFromError(line)
 	}
-	return m.replace(filter.apply(m, text))
+	return m.replace(filter.apply(m, m.replaceSpans(text, nil))) // the filter could mask only a part of a known password
 }
 
 // Again masks a text whose parts have been masked before, because a password may have been recognised since. Unlike Text, it

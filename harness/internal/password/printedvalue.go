@@ -7,85 +7,55 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-const (
-	// beforeVariable matches what may precede a variable's name: a prompt, or the syntax of a shell. It excludes a flag, a URL's
-	// query, a label and a list.
-	beforeVariable = `(?:^|[\s>:|\])#$;+` + "`" + `]|&&|(?:export|readonly) ["'])`
-	// variableStart captures the name in NAME=, NAME+= and NAME[INDEX]=.
-	variableStart = `(\w+)(?:\[[^=\n]*\])?\+?=`
-)
-
 var (
-	// firstVariable matches a line whose first equals sign is of an assignment, and is not in a string or at the end of base64.
-	firstVariable = lazyregexp.New(`^(?:[^="']*?` + beforeVariable + `)` + variableStart + `[^=]`)
-	// anyVariable matches each assignment, also after a prompt of dashes.
-	anyVariable = lazyregexp.New(`(?:^-+|` + beforeVariable + `)` + variableStart)
-	// unnamedValue captures the command that has a value without NAME=, after any prompt: `: "${NAME:=VALUE}"` or a test.
-	unnamedValue = lazyregexp.New(`(?:^|\S |[>#$|-]|\B\[[^\]]*\])` +
-		`((?::|'\['|\[\[|(?:\[|test)(?: !)? -[nz]) |(?:\[|test) .+ !?= )`)
-	// assignsText matches a line that gives a variable a here-document or a literal text, as `set -v` prints it.
-	assignsText = lazyregexp.New(`\bread [^<]*<<|printf -v `)
+	// firstAssigned captures the text before a line's first equals sign, and the name in front of that sign. It does not match in a
+	// flag, a URL's query, a label, a string or the end of base64.
+	firstAssigned = lazyregexp.New(`^((?:[^="]*?(?:[^\w"'./?&{(,=-]|\w-|(?:export|declare|local)[\w -]* ["']))??)` +
+		`(\w+)(?:\[[^=]*\])?\+?=(?:[^=]|$)`)
+	// onlyKeywords matches what precedes a name in a listing of variables.
+	onlyKeywords = lazyregexp.New(`^[\s#]*(?:(?:export|declare|readonly)[\w -]* ["']?)?$`)
+	// endsLikePrompt matches a text that ends with a symbol. It excludes a list, and the columns of Ansible's recap.
+	endsLikePrompt = lazyregexp.New(`(?:^|[^ ]|[^ ] )[^\w\s,"] ?(?:(?:export|declare|readonly|local)[\w -]* '?)?$`)
+	// assignsDefault matches the echo of `: "${NAME:=VALUE}"`. A bracket or a quote that is open is no prompt.
+	assignsDefault = lazyregexp.New(`^(?:\[[^\]]*\] ?|(?:[^"\[]|\[[^\]]*\])*?(?:[^\w\s"\[] |\] |[>#$]))?: `)
+	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
+	assignsText = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
+	// programSetting matches the name of a property of systemd, and of a setting of etcd.
+	programSetting = lazyregexp.New(`^(?:[A-Z]+[a-z][A-Za-z]*|ETCD_\w+)$`)
+	// errorStart matches the start of an error message.
+	errorStart = lazyregexp.New(`(?i)^\W*(?:error|fatal|failed)\b`)
 )
 
-// maskPrintedValue masks the value that may begin in a line of a program's output, and reports whether one may. It needs no known
-// prompt, so it covers any PS4, `set -v` and `env`.
+// maskPrintedValue masks a value in a line of output that has no known prompt, and reports whether the line may have one.
 func (m *Masker) maskPrintedValue(line string) (masked string, hasValue bool) {
-	masked = line
-	at := m.findValue(line)
-	if at >= 0 && followsProblem(line[:at]) { // the rest says why something has failed
+	if at := firstAssigned.FindStringSubmatchIndex(line); at != nil && m.isPrintedValue(line[:at[3]], line[at[4]:at[5]]) {
+		name, value, _ := strings.Cut(line[at[4]:], "=")
+		if value == "" {
+			return line, true
+		}
+		return line[:at[4]] + name + "=" + mask, true
+	}
+
+	mayBeDefault := m.mayTrace && m.unquoted.hasUnreadSource() && assignsDefault.MatchString(line) && !hasSystemError(line)
+	if mayBeDefault || (m.mayTrace && assignsText.MatchString(line)) {
 		return m.restrict(line), true
 	}
-	if at >= 0 && at < len(line) {
-		masked = line[:at] + mask
-	}
-	if m.mayTrace && hasUnnamedValue(masked) {
-		return m.restrict(masked), true
-	}
-	return masked, at >= 0
+	return line, false
 }
 
-// followsProblem reports whether the last word of a text is in an error message. A quote begins another message.
-func followsProblem(text string) bool {
-	text = text[strings.LastIndexByte(text, '"')+1:]
-	return namesProblem(text[:strings.LastIndexByte(text, ' ')+1])
-}
+// isPrintedValue reports whether NAME= after a prefix may be the assignment of a sourced file.
+func (m *Masker) isPrintedValue(prefix, name string) bool {
+	hasUnread := m.unquoted.hasUnreadSource() // that file may assign any variable, set PS4, and turn on `set -x`
+	if !onlyKeywords.MatchString(prefix) {
+		mayBeTrace := !m.isOrdinaryKey(name) || (m.mayTrace && endsLikePrompt.MatchString(prefix))
+		return hasUnread && mayBeTrace && !errorStart.MatchString(prefix)
+	}
 
-// findValue returns where the value of a variable begins in a line, or -1. It is stricter if a script may trace.
-func (m *Masker) findValue(line string) int {
-	if !strings.Contains(line, "=") {
-		return -1
+	// This is a line of `set -v`, of `set -x` without a prompt, or of a listing as by `env`. maskSettings knows the literal values.
+	if m.isVerbose && m.settings.assigned[name] {
+		return true
 	}
-	if !m.mayTrace {
-		return m.findFirstValue(line)
-	}
-	for _, at := range anyVariable.FindAllStringSubmatchIndex(line, -1) {
-		if name := line[at[2]:at[3]]; m.settings.assigned[name] || !m.isOrdinaryKey(name) {
-			return at[1]
-		}
-	}
-	return -1
-}
-
-// findFirstValue is findValue if nothing is known to trace. It leaves a listing of known settings to maskSettings, which needs not
-// hide the lines after them.
-func (m *Masker) findFirstValue(line string) int {
-	at := firstVariable.FindStringSubmatchIndex(line)
-	if at == nil {
-		return -1
-	}
-	name := line[at[2]:at[3]]
-	isListed := m.settings.hasOnlyLiterals(name) && envLine.MatchString(strings.TrimLeft(line, "# "))
-	if isListed || m.isOrdinaryKey(name) {
-		return -1
-	}
-	return at[3] + strings.IndexByte(line[at[3]:], '=') + 1
-}
-
-// hasUnnamedValue reports whether a line of `set -x` or `set -v` may have a value without NAME=.
-func hasUnnamedValue(line string) bool {
-	at := unnamedValue.FindStringSubmatchIndex(line)
-	isEcho := at != nil && !testsFile.MatchString(line[at[2]:]) && !namesProblem(line[:at[2]]) // as in `ERROR : …`
-	return isEcho || assignsText.MatchString(line)
+	return (m.settings.computed[name] || (hasUnread && !programSetting.MatchString(name))) && !m.isOrdinaryKey(name)
 }
 
 // isOrdinaryKey reports whether NAME= is a part of ordinary output: of a log, as in level=info, of etcd's settings, or of what the

@@ -95,17 +95,13 @@ func (s *fileSettings) noteAssigned(line string) {
 		s.assigned = map[string]bool{}
 		s.computed = map[string]bool{}
 	}
+	isComputed := strings.ContainsAny(line, "$`") || strings.Contains(line, "{{")
 	for _, assignment := range assignedVariable.FindAllStringSubmatch(line, -1) {
 		s.assigned[assignment[1]] = true
-		if strings.ContainsAny(line, "$`") || strings.Contains(line, "{{") {
+		if isComputed {
 			s.computed[assignment[1]] = true
 		}
 	}
-}
-
-// hasOnlyLiterals reports whether the files assign a variable, and show each of its values.
-func (s *fileSettings) hasOnlyLiterals(name string) bool {
-	return s.assigned[name] && !s.computed[name]
 }
 
 // add notes the variables of a wholeSetting, and the words that follow the first one.

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
@@ -374,7 +375,7 @@ AUTH_FLAGS=-v --endpoints https://10.0.0.9:2379
 	m.LearnScript("./restore.sh -v", nil)
 	m.LearnFile("backup.sh", "opts=(--cacert ca.pem\n  --cert c.pem)\nRESTIC_PASSWORD=$PW restic restore\nborg list\n")
 	m.LearnFile(".env", "PASSWORD=${ETCD_PASSWORD:?set ETCD_PASSWORD first}\nSNAP=/srv/etcd$backup_date.db\nTOKEN=$VAULT_TOKEN\nETCDCTL_USER=root:$ROOT_PW\nTO=$S3_BUCKET/$node1_dir\n")
-	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done FAILED=$FAILED\"\n", nil)
+	m.LearnScript(". ./lib.sh\nssh -x m1\nprintf 'snapshot=%s\\n' s.db\necho \"rc=\"\necho \"done\"\n", nil)
 	output := strings.Repeat("-\n", minClipped) + `+ added member infra3
 unknown flag: --auto-compaction-mode
 ProdEtcd01 region HEAPSIZE DATESTAMP EtcdS3BucketName
@@ -466,6 +467,10 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", `CONN="host=db password=xy7$marble"`}, {".env", `: "${DB_PASSWORD:=xy7$marble}"`}, {".env", "TLS_KEY=xy7.key&marble"},
 		{".env", "ETCDCTL_USER=root:Xy7$marble9Kq"}, {".env", "URL=postgres://app:Xy7$marble9Kq@db/app"},
 		{".env", "DB_PASSWORD=xy7-$MARBLE9"}, {".env", "WIDGET=$marble9Kq"}, {".env", "WIDGET=$marble"}, {".env", "WIDGET=a.$MARBLE_OTTER"},
+		{".env", "DB_PASSWORD=correct marble\r"}, {".env", `WIDGET=two marble\ one`}, {".env", "WIDGET=+r;marble$.j"},
+		{".env", "DB_PASSWORD=PE5&nw^d=,marble"}, {".env", `CONFIG={"refresh": "marble9Kq", "a": "b"}`}, {".env", "WIDGET=Smith & marble"},
+		{"conf", "case a in a) W=Xy7&marble9Kq ;; esac"}, {"conf", "[ -d / ] && W=two marble"}, {".env", "MY-KEY=marble"},
+		{".env", "\ufeffWIDGET=marble"},
 		{"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=two marble"}, {"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=xy-$marble"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {
@@ -480,6 +485,62 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 			unread := new(Masker)
 			unread.LearnScript(script, nil)
 			wantOnlyTheError(t, unread, output, "unread: "+c.setting)
+		}
+	}
+}
+
+// dash writes the prefix of an error by itself, and both sides of & and | may fail at once.
+func TestInterleavedErrorsShowNoPartOfAValue(t *testing.T) {
+	const prefix = "job: 1: ./.env: "
+	for _, output := range []string{
+		prefix + prefix + "marbles: not found\nmarbled: not found\n", prefix + prefix + "marbles: not foundmarbled: not found\n\n",
+	} {
+		for _, got := range maskedInEachWay(new(Masker), output) {
+			if strings.Contains(got, "marble") {
+				t.Errorf("got %q, want no part of the value", got)
+			}
+		}
+	}
+}
+
+func TestAnErrorInAFileThatDiffersFromItsSourceShowsNoPartOfAValue(t *testing.T) {
+	for _, c := range []struct{ load, input string }{
+		{". ./.env", "compose/.env"}, {". ./settings", "settings.j2"}, {`CONF=./settings; . "$CONF"`, "notes"},
+	} {
+		script := c.load + "\nls /srv/backups/none || true\n"
+		const rendered = "# managed\n\nW=two marble\n"
+		for _, shell := range []string{"bash", "sh"} {
+			m := new(Masker)
+			m.LearnScript(script, nil)
+			m.LearnFile(c.input, "W={{pw}}\n")
+			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, ".env": rendered, "settings": rendered}), c.load)
+		}
+	}
+}
+
+func TestOrdinaryOutputStays(t *testing.T) {
+	const always = `TASK [etcd : Stop etcd]
+changed: [m1] => (item=quokka)
+m1                         : ok=2    changed=1
+"ClusterID" : 11457395471838592
+Backup file : /b/s.db
+ActiveState=activating
+ETCD_QUOTA_BACKEND_BYTES=8589934592
+Error: --initial-cluster must include infra0=https://10.0.0.1:2380
+`
+	const ifAllIsRead = `PRETTY_NAME="Debian GNU/Linux 12"
+holder=worker-1
+m1: LOAD=0.5
+`
+	for script, output := range map[string]string{
+		"set -x; . /etc/os-release; . ./.env": always + ifAllIsRead + "quokka",
+		`set -x; . "$CONFIG"`:                 always + "quokka",
+	} {
+		m := new(Masker)
+		m.LearnScript(script, nil)
+		m.LearnFile(".env", "A=marble\n")
+		if got := m.Output(output); got != output {
+			t.Errorf("%s: got\n%s\nwant it unchanged", script, got)
 		}
 	}
 }
@@ -521,8 +582,8 @@ func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 	if got := m.Output("job: line 3: marbles: command not found"); strings.Contains(got, "marble") {
 		t.Errorf("after eval, got %q, want no part of the value", got)
 	}
-	m.LearnMissing("marble", "", 0)
-	m.LearnMissing("mytool", "", 0)
+	m.LearnMissing("marble", location.Frame{})
+	m.LearnMissing("mytool", location.Frame{})
 	if got, want := m.Output("marble battery; mytool"), "*** ***; mytool"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -536,6 +597,8 @@ func TestAMissingNameThatIsNoPartOfAValueStays(t *testing.T) {
 	m.LearnFile(".env", "SNAP=$backupDir/$S3_BUCKET/$HOSTNAME.db\nTOKEN=$VAULT_TOKEN\nHOST=$(ec2metadata --local-ipv4)\nA=1 etcdctl version\n")
 	m.LearnFile("paths", "backupDir=/srv\n")
 	m.LearnFile("job", "#!/bin/sh\nset -eu\nETCDCTL_USER=root:$PW mytool nightly.db\nBORG_REPO=/srv borg create\nTO=$zone/x\n")
+	m.LearnFile("lib.sh", "fetch() {\n  RESTIC_CACHE_DIR=/tmp/c restic restore\n}\nTO=$BUCKET/x\ngovc about\nA=1 && giveup\n")
+	m.LearnSourced("lib.sh", "TO=$BUCKET/x")
 	m.LearnFile("site.yml", "- shell: |\n    LANG=C zebra\n")
 	const printed = `./.env: line 1: backupDir: unbound variable
 ./.env: line 1: S3_BUCKET: unbound variable
@@ -545,6 +608,10 @@ job: 2: ./.env: VAULT_TOKEN: parameter not set
 job: line 3: mytool: command not found
 job: 4: borg: not found
 job: line 5: zone: unbound variable
+./lib.sh: line 2: restic: command not found
+./lib.sh: line 4: BUCKET: unbound variable
+job: 5: ./lib.sh: govc: not found
+job: 6: ./lib.sh: giveup: not found
 restore: line 2: bucket: unbound variable
 restore: line 2: quokka: command not found
 /bin/sh: 1: zebra: not found`

@@ -30,7 +30,7 @@ func (s *Stream) Part(text string) string {
 	return s.Masker.textAfter(new(s.echo), text)
 }
 
-// Line is like Masker.Text for the next line. It also masks a private key or an echoed value that began on an earlier line.
+// Line is like Masker.Output for the next line. It also masks a private key or an echoed value that began on an earlier line.
 func (s *Stream) Line(line string) string {
 	switch {
 	case beginsKey.MatchString(line):

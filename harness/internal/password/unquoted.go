@@ -4,6 +4,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -27,16 +28,20 @@ var (
 	expandedWord = lazyregexp.New("\\$\\w+|[$`][^\\s;&|<>`$\"']+")
 	// afterOperator matches an expandedWord, and an operator or a blank with the word after it.
 	afterOperator = lazyregexp.New(expandedWord.String() + "|[\\s;&|<>][^\\s;&|<>`$\"']+")
-	// nextCommand matches an operator that is written as in a script.
-	nextCommand = lazyregexp.New(`[ \t](?:&&?|\|\|?)[ \t]`)
+	// nextCommand matches the commands after an operator that is written as in a script.
+	nextCommand = lazyregexp.New(`[ \t](?:&&|\|\|)[ \t].*`)
 	variableUse = lazyregexp.New(`\$\w+`)
 	// endsWithText matches a text that does not end with a quote or a delimiter.
 	endsWithText = lazyregexp.New(`[^":/@=,]$`)
+	// anyAssignment matches the start of an assignment anywhere in a line, even with a name that a shell rejects.
+	anyAssignment = lazyregexp.New(`(?:^|[\s;&|(){"'])\w[\w.-]*(?:\[[^=]*\])?[+:]?=`)
+	// wholeVariable captures a variable in capitals that begins a value or a part of a path.
+	wholeVariable = lazyregexp.New(`[=/]"?\$([A-Z]+)\b`)
+	// functionStart matches the first line of a function that has several.
+	functionStart = lazyregexp.New(`^(?:function +[\w:-]+(?: *\(\))?|[\w:-]+ *\(\))\s*[{(]?\s*(?:#.*)?$`)
 
 	// hasPassword matches NAME:PASSWORD, also in a URL.
 	hasPassword = lazyregexp.New(`^"?(?:\w+://[^/@:]*:[^/].*@|[\w."-]+:[^/])`)
-	// evaluatesText matches a line that reads assignments from a command, as in `export $(cat .env)`.
-	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?\$\(`)
 	// hasNoAssignments matches the path of a file in which NAME=VALUE is a command of a task or is code, and never sourced.
 	hasNoAssignments = lazyregexp.New(`\.(?:ya?ml|json|py|pl|rb)(?:\.j2)?$`)
 )
@@ -55,58 +60,101 @@ type unassignedWord struct {
 	isSuspect  bool // it looks like a password, continues a secret, or is joined to its value by an operator
 }
 
-// learnUnquotedValues notes the unassigned words of a file. It masks at once those that are surely a part of a password.
+// unquotedLine is a line that has an assignment, or that evaluates the output of a command. Of an envFile, it is any line.
+type unquotedLine struct {
+	number       int // 0 if it is unknown
+	text         string
+	words        []unassignedWord
+	evaluates    bool
+	isInFunction bool
+}
+
+// hasAsCode reports whether a line has a word where a value cannot be: before its assignment, in a shellExpansion, in the
+// nextCommand, or as a wholeVariable with a common name.
+func (l unquotedLine) hasAsCode(word string) bool {
+	if !strings.Contains(l.text, word) {
+		return false
+	}
+	at := anyAssignment.FindStringIndex(l.text)
+	if at == nil {
+		return true
+	}
+	before := l.text[:at[0]]
+	value := l.text[at[0]:]
+	code := append(shellExpansion.FindAllString(defaultValue.ReplaceAllString(value, ""), -1), before, nextCommand.FindString(value))
+	for _, variable := range wholeVariable.FindAllStringSubmatch(value, -1) {
+		if allowlist.IsUsual(variable[1]) {
+			code = append(code, variable[1])
+		}
+	}
+	return strings.Contains(strings.Join(code, "\n"), word)
+}
+
+// learnUnquotedValues notes the assignments of a file. It masks at once the words that are surely a part of a password.
 func (m *Masker) learnUnquotedValues(f file) {
 	if f.path == "" || document.MatchString(f.path) || hasNoAssignments.MatchString(f.path) || f.language == program {
 		return
 	}
-	name := strings.TrimSuffix(path.Base(f.path), ".j2")
-	m.unquoted.noteFile(name, f.text)
-	for before, line := range strings.Split(f.text, "\n") {
-		if words := m.unassignedIn(line); len(words) > 0 || (strings.Contains(line, "$(") && evaluatesText.MatchString(line)) {
-			m.unquoted.add(unquotedLine{file: name, number: before + 1, text: line, words: words})
+	use := m.unquoted.noteFile(path.Base(f.path), f.text)
+	isEnvFile := envFile.MatchString(strings.TrimSuffix(f.path, ".j2"))
+	isInFunction := false
+	for before, text := range strings.Split(f.text, "\n") {
+		switch {
+		case strings.HasPrefix(text, "}"), strings.HasPrefix(text, ")"):
+			isInFunction = false
+		case strings.Contains(text, "()") || strings.HasPrefix(text, "function"):
+			isInFunction = isInFunction || functionStart.MatchString(text)
+		}
+
+		evaluates := strings.Contains(text, "$(") && evaluatesText.MatchString(text)
+		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
+		if (assigns || evaluates || isEnvFile) && !strings.HasPrefix(strings.TrimSpace(text), "#") {
+			text = strings.Clone(text) // it must not keep all of the file in memory
+			use.add(unquotedLine{
+				number: before + 1, text: text, words: m.unassignedIn(text, use.hasOnlySettings), evaluates: evaluates, isInFunction: isInFunction,
+			})
 		}
 	}
 }
 
 // unassignedIn returns the unassigned words of the assignments with which a line begins.
-func (m *Masker) unassignedIn(line string) (words []unassignedWord) {
+func (m *Masker) unassignedIn(line string, inSettings bool) (words []unassignedWord) {
 	for i := 0; i < maxAssignments && strings.Contains(line, "="); i++ {
 		assignment := envLine.FindStringSubmatch(assignedDefault.ReplaceAllString(line, `$1="$2"`))
 		if assignment == nil {
 			break
 		}
 		parts := valueAndRest.FindStringSubmatch(assignment[2])
-		words = append(words, m.unassignedWords(assignment[1], parts[1])...)
+		words = append(words, m.unassignedWords(assignment[1], parts[1], inSettings)...)
 		line = parts[2]
 	}
 	return words
 }
 
 // unassignedWords returns those of one value.
-func (m *Masker) unassignedWords(name, value string) (words []unassignedWord) {
+func (m *Masker) unassignedWords(name, value string, inSettings bool) (words []unassignedWord) {
 	if strings.HasPrefix(value, "(") { // an array
 		return nil
 	}
 	isForSecret := m.isForSecret(name, value)
-	value = plainWords(value)
-	if at := nextCommand.FindStringIndex(value); at != nil {
-		value = value[:at[0]]
-	}
+	value = nextCommand.ReplaceAllString(plainWords(value), "")
 
 	for _, at := range afterOperator.FindAllStringIndex(value, maxWords) {
 		operator := value[at[0]]
 		before := value[:at[0]]
 		word := unassignedWord{text: value[at[0]+1 : at[1]], isVariable: operator == '$'}
 
-		isInFirstWord := !strings.ContainsAny(before, " \t")
+		firstWord, _, isInLaterWord := strings.Cut(before, " ")
+		isInFirstWord := !isInLaterWord
 		isJoined := isInFirstWord && strings.IndexByte(";&|<>", operator) >= 0 && !strings.HasSuffix(before, "&")
-		continuesText := endsWithText.MatchString(variableUse.ReplaceAllString(before, `"`)) || (before == "" && !word.isVariable)
+		continuesText := endsWithText.MatchString(variableUse.ReplaceAllString(firstWord, `"`)) || (firstWord == "" && !word.isVariable)
 		word.isSuspect = isJoined || LooksSecret(word.text) || (isForSecret && continuesText)
 		words = append(words, word)
 
 		isInsideWord := continuesText && (isJoined || word.isVariable) && !strings.ContainsAny(before[max(0, len(before)-1):], "-_.")
-		if isForSecret && isInFirstWord && ((isInsideWord && !isVariableName(word.text)) || isMixedCaseSecret(word.text)) {
+		continuesSecret := isForSecret && isInFirstWord && ((isInsideWord && !isVariableName(word.text)) || isMixedCaseSecret(word.text))
+		isStrayToken := inSettings && !word.isVariable && !strings.HasPrefix(value, "-") && (isMixedCaseSecret(word.text) || isToken(word.text))
+		if continuesSecret || isStrayToken {
 			m.learnUncommonPart(word.text)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 var (
 	// passedVariable matches a variable with its value, as in `docker run -e NAME=VALUE`, and captures its name.
 	passedVariable = lazyregexp.New(`\b([A-Z][A-Z\d_]*)=[^\s/]\S*`)
-	// literalWord captures a word that is not the name of a variable in a quoted command.
-	literalWord = lazyregexp.New(`(?:^|[^\w${])(\w+)`)
+	// literalKey captures a word before an equals sign.
+	literalKey = lazyregexp.New(`(\w+)=`)
 )
 
 // KeepWords declares texts that results show anyway, and that checks look for in output. Their words stay visible after a shell
@@ -43,9 +43,10 @@ func (m *Masker) KeepCommand(script string) {
 // keepLiterals adds the text of a word to the vocabulary, without that of its expansions, which may assign a value.
 func (m *Masker) keepLiterals(parts []syntax.WordPart) {
 	keep := func(text string) {
-		text = passedVariable.ReplaceAllString(text, "$1")
-		m.vocabulary.Add(text)
-		m.noteSpelledOut(text)
+		m.vocabulary.Add(passedVariable.ReplaceAllString(text, "$1"))
+		for _, key := range literalKey.FindAllStringSubmatch(text, -1) {
+			m.spelledOut.Store(key[1], nil)
+		}
 	}
 	for _, part := range parts {
 		switch p := part.(type) {
@@ -55,15 +56,6 @@ func (m *Masker) keepLiterals(parts []syntax.WordPart) {
 			keep(p.Value)
 		case *syntax.DblQuoted:
 			m.keepLiterals(p.Parts)
-		}
-	}
-}
-
-// noteSpelledOut notes the words of texts that a program may print before an equals sign: see isOrdinaryKey.
-func (m *Masker) noteSpelledOut(texts ...string) {
-	for _, text := range texts {
-		for _, word := range literalWord.FindAllStringSubmatch(text, -1) {
-			m.spelledOut.Store(word[1], nil)
 		}
 	}
 }

@@ -68,8 +68,7 @@ func (m traceMasker) sighting(s *harness.Sighting) {
 
 // LearnMissing tells a masker what a sighting has missed, and where.
 func LearnMissing(passwords *password.Masker, s harness.Sighting) {
-	at := location.Parse(s.Line).Innermost()
-	passwords.LearnMissing(s.Missing.Name, at.File, at.Line)
+	passwords.LearnMissing(s.Missing.Name, location.Parse(s.Line).Innermost())
 }
 
 func (m traceMasker) lack(l *harness.Lack) { l.Name = words.Clip(m.text(l.Name), maxSightingText) }

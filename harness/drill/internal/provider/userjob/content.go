@@ -158,7 +158,7 @@ func (c *catalog) decrypt(ctx context.Context, encrypted *os.File, outer *conten
 		return nil, err
 	}
 	if code != 0 {
-		return &content{size: outer.size, problem: "it cannot be decrypted: " + lastLine(printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
+		return &content{size: outer.size, problem: "it cannot be decrypted: " + errorIn(c.site, printed.String()), doubt: "the decrypt command in cluster.yaml failed"}, nil
 	}
 	if _, err := plain.Seek(0, io.SeekStart); err != nil {
 		return nil, err
