@@ -42,7 +42,7 @@ type echoFilter struct {
 
 // apply masks the next lines of a text.
 func (f *echoFilter) apply(m *Masker, text string) string {
-	mayHaveValue := strings.ContainsAny(text, "+=") || m.mayTrace || len(m.prompts) > 0
+	mayHaveValue := strings.ContainsAny(text, "+=`:") || m.mayTrace || len(m.prompts) > 0
 	if !mayHaveValue && !f.isRestricted && !f.afterSetting {
 		return text
 	}
@@ -63,6 +63,7 @@ func (f *echoFilter) apply(m *Masker, text string) string {
 
 // line masks a line without colours.
 func (f *echoFilter) line(m *Masker, line string) string {
+	line = m.maskQuotedSource(line)
 	if !f.isRestricted {
 		line = f.withoutSettings(m, line)
 	}

@@ -48,7 +48,7 @@ func (m *Masker) LearnFile(path, text string) {
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	m.learnIfShell(f.text)
 	m.learnUnquotedValues(f)
-	m.learnShellUse(f.text)
+	m.learnTracing(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
@@ -73,12 +73,12 @@ func (m *Masker) learnIfShell(text string) {
 	m.learnSettings(text)
 }
 
-// learnShellUse notes whether a text turns on `set -x` or `set -v`, with which prompt, and which files it sources.
-func (m *Masker) learnShellUse(text string) {
+// learnTracing notes whether a text turns on `set -x` or `set -v`, with which prompt, and whether it lists the variables.
+func (m *Masker) learnTracing(text string) {
 	m.mayTrace = m.mayTrace || startsTrace.MatchString(text)
 	m.isVerbose = m.isVerbose || (m.mayTrace && startsVerbose.MatchString(text))
 	m.prompts.learn(text)
-	m.unquoted.noteSourceCommands(text)
+	m.listsVariables = m.listsVariables || listCommand.MatchString(text)
 }
 
 // LearnSetting is like LearnFile for one variable.
@@ -96,7 +96,7 @@ func (m *Masker) LearnScript(source string, args []string) {
 		fmt.Fprintf(&script, "\n%d=%s", i+1, words.Quote(arg))
 	}
 	m.mu.Lock()
-	m.unquoted.runbooks = append(m.unquoted.runbooks, source)
+	m.unquoted.noteRunbook(source)
 	m.mu.Unlock()
 	m.Learn(script.String())
 	m.KeepCommand(script.String())
@@ -153,7 +153,7 @@ func (m *Masker) learn(script string) []span {
 
 func (m *Masker) search(script string) []span {
 	m.learnPrivateKeys(script)
-	m.learnShellUse(script)
+	m.learnTracing(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {

@@ -31,16 +31,17 @@ type Masker struct {
 	meanings  meanings
 	variables map[string]kind // variables known to hold a password, in addition to those recognised by name
 
-	mayTrace  bool // a script turns on `set -x` or `set -v`
-	isVerbose bool // a script turns on `set -v`
-	prompts   prompts
-	lastError location.Frame // the place of a shell's last error
-	settings  fileSettings
-	unquoted  unquotedFiles
+	mayTrace       bool // a script turns on `set -x` or `set -v`
+	listsVariables bool // a script has a listCommand
+	isVerbose      bool // a script turns on `set -v`
+	prompts        prompts
+	lastError      location.Frame // the place of a shell's last error
+	settings       fileSettings
+	unquoted       unquotedFiles
 	// vocabulary has the words that may stay where an output may have a value: the usual words of messages, the words of the user's
 	// commands, and the variables, paths and servers in the user's files.
 	vocabulary allowlist.List
-	spelledOut sync.Map // its keys are the names that the user's commands have before an equals sign
+	spelledOut sync.Map // its keys are the names that the user's messages have before an equals sign
 
 	searched   map[string][]span // the results of learn for long texts
 	unmaskable map[string]string // the file of each such value; see Unmaskable

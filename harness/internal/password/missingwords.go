@@ -20,9 +20,12 @@ var (
 	// missingWord captures the word that a shell could not use, in the rest of its error.
 	missingWord = lazyregexp.New("(?:(?:cd|declare|exec|export|local|readonly|source|\\.): )?(?:cannot (?:open|create) )?`?(.+?)\r?'?: " +
 		`(?:command not found|not found|unbound variable|parameter not set|not a valid identifier|bad variable name|` +
-		`bad substitution|No such file|Permission denied|Is a directory|Directory nonexistent|ambiguous redirect)`)
+		`bad substitution|No such file|Permission denied|Is a directory|Directory nonexistent|ambiguous redirect|` +
+		`File name too long|Not a directory|Read-only file system|Bad file descriptor|value too great)`)
 	// restOfError matches an error of dash without its prefix. dash writes the prefix first, so another process may come between.
-	restOfError = lazyregexp.New(`^\S+\r?: (?:not found|parameter not set)`)
+	restOfError = lazyregexp.New(`^(?:cannot \w+ \S+|\S+\r?): (?:not found|parameter not set|No such file|Directory nonexistent)`)
+	// missingArgument captures a file that another program has not found.
+	missingArgument = lazyregexp.New(`([^\s'‘’]+)['’]?: No such file`)
 )
 
 // shellVariables are those that a shell or a login sets.
@@ -46,43 +49,39 @@ func (m *Masker) learnFromError(output string) {
 	if !strings.Contains(output, ": ") {
 		return
 	}
+	if strings.Contains(output, "$'") { // bash quotes a word with a line break in this way
+		m.learnFromErrorLine(output)
+	}
 	for line := range strings.SplitSeq(output, `\n`) { // see echoFilter.apply
-		if parts := shellError.FindStringSubmatch(line); parts != nil {
-			part := func(name string) string { return parts[shellError.SubexpIndex(name)] }
-			number, _ := strconv.Atoi(part("line")) // 0 is no line
-			m.lastError = location.Frame{File: strings.Clone(cmp.Or(part("source"), part("file"))), Line: number}
-			line = strings.ReplaceAll(part("rest"), parts[1], "")
-		} else if !restOfError.MatchString(line) {
-			continue
+		m.learnFromErrorLine(line)
+	}
+}
+
+func (m *Masker) learnFromErrorLine(line string) {
+	if parts := shellError.FindStringSubmatch(line); parts != nil {
+		part := func(name string) string { return parts[shellError.SubexpIndex(name)] }
+		number, _ := strconv.Atoi(part("line")) // 0 is no line
+		m.lastError = location.Frame{File: strings.Clone(cmp.Or(part("source"), part("file"))), Line: number}
+		line = strings.ReplaceAll(part("rest"), parts[1], "")
+	} else if !restOfError.MatchString(line) {
+		if argument := missingArgument.FindStringSubmatch(line); argument != nil {
+			m.learnMissing(argument[1], location.Frame{})
 		}
-		for i, word := range missingWord.FindAllStringSubmatch(line, maxWords) {
-			if m.learnMissing(word[1], m.lastError) && i > 0 {
-				m.remember(secret{text: word[0]}) // it is joined to the error before it, so it is no word of its own
-			}
+		return
+	}
+	for i, word := range missingWord.FindAllStringSubmatch(line, maxWords) {
+		if m.learnMissing(word[1], m.lastError) && i > 0 {
+			m.remember(secret{text: word[0]}) // it is joined to the error before it, so it is no word of its own
 		}
 	}
 }
 
-// learnMissing masks a missing word from now on if it may be a part of a value, and also the other words of that value. It reports
-// whether it may be.
+// learnMissing masks a missing word from now on if it may be a part of a value, and reports whether it may be.
 func (m *Masker) learnMissing(name string, at location.Frame) (isPart bool) {
-	if m.isProgramOrVariable(name) || strings.HasPrefix(name, "./") || strings.HasPrefix(name, "../") {
-		return false
-	}
-	isPart = at.File != "" && m.isOfValueAt(name, path.Base(at.File), at.Line)
-	for _, use := range m.unquoted.files { // the place may be unknown, or be that of an eval
-		for _, l := range use.lines {
-			if !slices.ContainsFunc(l.words, func(w unassignedWord) bool { return w.text == name && m.mayBePart(w, l, use) }) {
-				continue
-			}
-			isPart = true
-			for _, w := range l.words {
-				isArgument := strings.HasPrefix(w.text, "-") || strings.Contains(w.text, "/")
-				if !w.isVariable && !isArgument && m.mayBePart(w, l, use) {
-					m.learnUncommonPart(w.text)
-				}
-			}
-		}
+	isPart = m.learnValuesWith(name) // the place may be unknown, or be that of an eval
+	if !isPart && at.File != "" {
+		isKnown := m.isProgramOrAssigned(name) || isVariableName(name) || strings.HasPrefix(name, "./") || strings.HasPrefix(name, "../")
+		isPart = !isKnown && m.isOfValueAt(name, path.Base(at.File), at.Line)
 	}
 	if isPart {
 		m.learnPart(name)
@@ -90,29 +89,42 @@ func (m *Masker) learnMissing(name string, at location.Frame) (isPart bool) {
 	return isPart
 }
 
-// isOfValueAt reports whether a word that is missing in a line of a file may be a part of a value. That needs no prediction of how
-// the shell splits and expands the value: it is so in a file that may be sourced, unless the line shows the word as code.
-func (m *Masker) isOfValueAt(name, file string, number int) bool {
-	use := m.unquoted.use(file)
-	if !use.isRead {
-		mayBeComputed := m.unquoted.unread[computedSource] && !shellscan.IsShell(strings.TrimPrefix(file, "-")) && !m.vocabulary.WasAdded(name)
-		return use.isSourced || use.hasOnlySettings || descriptor.MatchString(file) || mayBeComputed
-	}
-
-	// The file on the host may be rendered, or be another one with that name.
-	mayDiffer := use.mayBeSourced() && (use.isTemplate || envFile.MatchString(file))
-	isOfValue := mayDiffer
-	for _, l := range use.lines {
-		if l.number != number && !mayDiffer {
+// learnValuesWith masks the words of each value of which a word may be a part, and reports whether there is one.
+func (m *Masker) learnValuesWith(word string) (isPart bool) {
+	for _, l := range m.unquoted.linesByWord[word] {
+		if !slices.ContainsFunc(l.words, func(w unassignedWord) bool { return w.text == word && m.mayBePart(w, l) }) {
 			continue
 		}
-		if l.hasAsCode(name) {
-			return false
+		isPart = true
+		for _, w := range l.words {
+			isArgument := strings.HasPrefix(w.text, "-") || strings.Contains(w.text, "/")
+			if !w.isVariable && !isArgument && m.mayBePart(w, l) {
+				m.learnUncommonPart(w.text)
+			}
 		}
-		hasSuspect := slices.ContainsFunc(l.words, func(w unassignedWord) bool { return w.isSuspect })
-		isOfValue = isOfValue || l.evaluates || hasSuspect || (use.mayBeSourced() && !l.isInFunction)
 	}
-	return isOfValue
+	return isPart
+}
+
+// isOfValueAt reports whether a word that is missing in a line of a file may be a part of a value. That needs no prediction of how
+// the shell splits and expands the value.
+func (m *Masker) isOfValueAt(name, file string, number int) bool {
+	use := m.unquoted.use(file)
+	isSource := use.isSource() || descriptor.MatchString(file)
+	if !use.isRead && isSource {
+		return true
+	}
+	for _, l := range use.lines {
+		isSuspect := slices.ContainsFunc(l.words, func(w unassignedWord) bool { return w.isSuspect })
+		if l.number == number && !l.hasAsCode(name) && (isSuspect || l.isSetting()) {
+			return true
+		}
+	}
+
+	// bash reports an error in eval for the script, and a computed path may lead to any file.
+	isOfCommand := shellscan.IsShell(strings.TrimPrefix(file, "-")) && m.vocabulary.WasAdded(name) // as in ssh and sh -c
+	mayBeUnread := m.unquoted.unread[evaluatedText] || (m.unquoted.unread[computedSource] && !use.isScript)
+	return (isSource || (mayBeUnread && !isOfCommand)) && m.unquoted.isForeign(name)
 }
 
 // LearnSourced declares that a shell has sourced a file, and runs this command of it. The evidence quotes such a file. A shell
@@ -121,12 +133,12 @@ func (m *Masker) LearnSourced(file, command string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	use := m.unquoted.noteSourced(path.Base(file))
-	if words := m.unassignedIn(command, false); len(words) > 0 && (!use.isRead || use.isTemplate) {
-		use.add(unquotedLine{text: command, words: words})
+	if words := m.unassignedIn(command, false); len(words) > 0 && !use.hasLineWith(command) {
+		m.unquoted.add(&unquotedLine{file: use, text: command, words: words})
 	}
 	for _, l := range use.lines[use.learned:] {
 		for _, w := range l.words {
-			if !l.isInFunction && (w.isSuspect || (w.isVariable && use.hasOnlySettings)) && m.mayBePart(w, l, use) {
+			if !l.isInFunction && (w.isSuspect || (w.isVariable && use.hasOnlySettings)) && m.mayBePart(w, l) {
 				m.learnUncommonPart(w.text)
 			}
 		}
@@ -136,13 +148,13 @@ func (m *Masker) LearnSourced(file, command string) {
 
 // mayBePart reports whether a word may be a part of its value. In a sourced file, any word may be. A function and a script that runs
 // by itself are written for a shell, so there only a suspect word may be.
-func (m *Masker) mayBePart(w unassignedWord, l unquotedLine, use *fileUse) bool {
-	return (w.isSuspect || (use.mayBeSourced() && !l.isInFunction)) && !m.isProgramOrVariable(w.text) && !l.hasAsCode(w.text)
+func (m *Masker) mayBePart(w unassignedWord, l *unquotedLine) bool {
+	isKnown := m.isProgramOrAssigned(w.text) || (w.isVariable && isVariableName(w.text))
+	return (w.isSuspect || l.isSetting()) && !isKnown && !l.hasAsCode(w.text)
 }
 
-// isProgramOrVariable reports whether a word is known as a program or a variable, apart from its use in a value.
-func (m *Masker) isProgramOrVariable(word string) bool {
-	return word == "" || m.settings.assigned[word] || isVariableName(word) || isKnownProgram([]string{word})
+func (m *Masker) isProgramOrAssigned(word string) bool {
+	return word == "" || m.settings.assigned[word] || isKnownProgram([]string{word})
 }
 
 // isVariableName reports whether a word is a variable of the shell or of firedrill, or is like VAULT_TOKEN: in capitals, with an
@@ -152,7 +164,9 @@ func isVariableName(word string) bool {
 		return true
 	}
 	parts := strings.Split(word, "_")
-	isCommon := func(part string) bool { return allowlist.IsUsual(part) || meaningOf(part).isDoubtful }
+	isCommon := func(part string) bool {
+		return (len(part) > 2 && allowlist.IsUsual(part)) || meaningOf(part).isDoubtful
+	}
 	return len(parts) > 1 && word == strings.ToUpper(word) && slices.ContainsFunc(parts, isCommon)
 }
 

@@ -100,7 +100,7 @@ func patternOf(ps4 string) *lazyregexp.Regexp {
 		pattern := partPattern(part)
 		switch {
 		case i == 0 && utf8.RuneCountInString(part) == 1: // bash repeats it in a sourced file
-			pattern += "+"
+			pattern = `\x{FFFD}*` + pattern + "+" // in the C locale, only its first byte
 		case i == len(parts)-1 && pattern == anyText: // it must not end within a word
 			pattern = `(?:` + anyText + ` )??`
 		}

@@ -10,9 +10,9 @@ import (
 )
 
 // problemWords show that a line is an error message, whatever its form is.
-var problemWords = strings.Fields(`aborted already bad can't cannot corrupt corrupted couldn't denied didn't error errors exceeded
-	exited expired failed failure fatal fault illegal invalid killed mismatch missing must no not panic refused requires timed timeout
-	too unable unavailable unbound unexpected unhealthy unknown unreachable unrecognized unsupported`)
+var problemWords = strings.Fields(`aborted already bad can't cannot closed corrupt corrupted couldn't denied didn't error errors
+	exceeded exited expired failed failure fatal fault illegal invalid killed mismatch missing must no not panic refused required
+	requires timed too unable unavailable unbound unexpected unhealthy unknown unreachable unrecognized unsupported usage`)
 
 var (
 	// absolutePath captures a path in a message, and its first directory.
@@ -21,6 +21,7 @@ var (
 	snapshotOrUnit = lazyregexp.New(`([\w@.-]+\.(?:db(?:\.(?:age|gpg|gz|part|xz|zst))*|service|socket|timer|target|mount))\.?(?:$|[^\w.-])`)
 	leadingPrompt  = lazyregexp.New(`^\s*\++ `)
 	aroundMask     = lazyregexp.New(`\S*\*\*\*(?:\S*(?: +\S*\*\*\*)?)*`)
+	quotedKey      = lazyregexp.New(`^\s*"\w+":`)
 	// longNumber matches a word that has more digits than a line number or a status, such as a PIN or an address.
 	longNumber = lazyregexp.New(`\d{4}|\d\.\d+\.\d`)
 )
@@ -32,7 +33,7 @@ func (m *Masker) restrict(line string) string {
 	switch {
 	case hasSystemError(line), etcdEntry.MatchString(line):
 		return m.keepVocabulary(line)
-	case namesProblem(line), strings.Contains(line, ".service"): // systemd reports each start and stop
+	case namesProblem(quotedKey.ReplaceAllString(line, "")), strings.Contains(line, ".service"): // systemd reports each start and stop
 		return m.keepCommonWords(line)
 	}
 	if prompt := leadingPrompt.FindString(line); prompt != "" {

@@ -67,7 +67,7 @@ DIR=/srv/backups
 			`PS4="[$(date +%F_%T)] "`, `PS4='${BOLD:-}[$0]${RESET:-} '`, `PS4="$(basename $0):1: "`, `PS4="$(echo a job) > "`,
 			`PS4='+($0:${LINENO:-1}): ${FUNCNAME:+${FUNCNAME}(): }'`, `PS4="$(date "+%F %T") | "`, `PS4='\[\e[33m\]+ \[\e[0m\]'`, "PS4='\n> '",
 			`PS4='$(uname) '`, `run=backup-$(date +%F); PS4='[$run] '`, `run=backup-$(date +%F); PS4='$run '`,
-			`step=1; PS4='[$step] '; : $((step += 1))`,
+			`PS4='» '`, `step=1; PS4='[$step] '; : $((step += 1))`,
 		} {
 			script := prompt + "\nset -x\n. ./settings\nls --color=never -d $DIR/none || true\n"
 			output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "value": "marble\nmarble"})
@@ -277,7 +277,7 @@ func TestSetVShowsNoHereDocumentThatIsAssigned(t *testing.T) {
 }
 
 func TestTheLaterLinesOfAValueKeepNoPathAddressOrNumber(t *testing.T) {
-	const value = "one\npin 4821\nhost 10.9.8.7\nfile /srv/marble9Kq/x\nthe old secret\n+ cat 4821 10.9.8.7\non error: 10.9.8.7 4821\nport: 417"
+	const value = "one\npin 4821\nhost 10.9.8.7\nfile /srv/marble9Kq/x\nthe old secret\n+ cat 4821 10.9.8.7\non error: 10.9.8.7 4821\nport: 417\n\"failed\": 417"
 	const script = "set -x\n. ./settings\nls /srv/backups/none || true\n"
 	for _, shell := range []string{"bash", "sh"} {
 		for _, settings := range []string{"A='" + value + "'\n", "A=$(cat value)\n"} {
@@ -319,6 +319,22 @@ func TestAComputedValueNeedsNoKnownPrompt(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestSetVShowsNoValueOfAnUnreadFile(t *testing.T) {
+	const script = "set -v\n. ./.env\nls /srv/backups/none || true\n"
+	m := new(Masker)
+	m.LearnScript(script, nil)
+	m.LearnFile("compose/.env", "TAG=3\n")
+	wantOnlyTheError(t, m, outputOfJob(t, "bash", map[string]string{"job": script, ".env": "bucket=marble\n"}), "bash")
+}
+
+func TestEnvShowsNoValueOfAFileWithAKnownName(t *testing.T) {
+	const script = "set -a\n. ./.env\nenv | grep GADGET\ntrue docker run -e GADGET=\"$GADGET\"\nls /srv/backups/none || true\n"
+	m := new(Masker)
+	m.LearnScript(script, nil)
+	m.LearnFile("compose/.env", "TAG=3\n")
+	wantOnlyTheError(t, m, outputOfJob(t, "bash", map[string]string{"job": script, ".env": "GADGET=marble\n"}), "bash")
 }
 
 func TestSetXShowsNoLineOfADocument(t *testing.T) {
@@ -470,7 +486,8 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 		{".env", "DB_PASSWORD=correct marble\r"}, {".env", `WIDGET=two marble\ one`}, {".env", "WIDGET=+r;marble$.j"},
 		{".env", "DB_PASSWORD=PE5&nw^d=,marble"}, {".env", `CONFIG={"refresh": "marble9Kq", "a": "b"}`}, {".env", "WIDGET=Smith & marble"},
 		{"conf", "case a in a) W=Xy7&marble9Kq ;; esac"}, {"conf", "[ -d / ] && W=two marble"}, {".env", "MY-KEY=marble"},
-		{".env", "\ufeffWIDGET=marble"},
+		{".env", "\ufeffWIDGET=marble"}, {"conf", "PEERS=alpha,\n  marble,\n  gamma"}, {".env", "WIDGET=Xy7$(marble)"},
+		{".env", "A='x\nWIDGET='two marble'\nC=x'"},
 		{"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=two marble"}, {"lib.sh", "#!/bin/sh\nlog() { :; }\nWIDGET=xy-$marble"},
 		{"env.sh", "umask 077\nexport  DB_PASSWORD=Xy7k&marble9Kq"}, {".env", "A=Xy7k&marble9Kq${z:-}"}, {".env", "A=Xy7`marble9Kq`"},
 	} {
@@ -493,6 +510,7 @@ func TestAnErrorInASourcedFileShowsNoPartOfAValue(t *testing.T) {
 func TestInterleavedErrorsShowNoPartOfAValue(t *testing.T) {
 	const prefix = "job: 1: ./.env: "
 	for _, output := range []string{
+		prefix + prefix + "marbles: not found\ncannot open marbled: No such file\n",
 		prefix + prefix + "marbles: not found\nmarbled: not found\n", prefix + prefix + "marbles: not foundmarbled: not found\n\n",
 	} {
 		for _, got := range maskedInEachWay(new(Masker), output) {
@@ -505,15 +523,22 @@ func TestInterleavedErrorsShowNoPartOfAValue(t *testing.T) {
 
 func TestAnErrorInAFileThatDiffersFromItsSourceShowsNoPartOfAValue(t *testing.T) {
 	for _, c := range []struct{ load, input string }{
-		{". ./.env", "compose/.env"}, {". ./settings", "settings.j2"}, {`CONF=./settings; . "$CONF"`, "notes"},
+		{". ./.env", "compose/.env"}, {". ./settings", "settings.j2"}, {". ./settings", "cron.d/settings"},
+		{`CONF=./settings; . "$CONF"`, "notes"}, {"if ! . ./settings; then :; fi", "notes"}, {"case a in\n a) . ./settings ;;\nesac", "notes"},
+		{"END=ings; . ./sett$END", "notes"}, {`eval "$(cat settings)"`, "notes"}, {`text=$(cat settings); eval "$text"`, "notes"},
 	} {
-		script := c.load + "\nls /srv/backups/none || true\n"
-		const rendered = "# managed\n\nW=two marble\n"
-		for _, shell := range []string{"bash", "sh"} {
-			m := new(Masker)
-			m.LearnScript(script, nil)
-			m.LearnFile(c.input, "W={{pw}}\n")
-			wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, ".env": rendered, "settings": rendered}), c.load)
+		script := "#!/bin/sh\n(\n" + c.load + "\n)\nls /srv/backups/none || true\n"
+		for _, setting := range []string{"W=two marble", "W=Xy7&k(marble", "W=a<<marble", "W=Bearer marble" + strings.Repeat("0", 300)} {
+			rendered := "# managed\n\n" + setting + "\n"
+			for _, shell := range []string{"bash", "sh"} {
+				m := new(Masker)
+				m.LearnScript(script, nil)
+				m.LearnFile("job", script)
+				m.LearnFile(c.input, "W={{pw}}\n")
+				m.KeepCommand("marble") // as the trace of a runbook does
+				output := outputOfJob(t, shell, map[string]string{"job": script, ".env": rendered, "settings": rendered})
+				wantOnlyTheError(t, m, output, c.load+", "+setting)
+			}
 		}
 	}
 }
@@ -525,6 +550,8 @@ m1                         : ok=2    changed=1
 "ClusterID" : 11457395471838592
 Backup file : /b/s.db
 ActiveState=activating
+    - --data-dir=/var/lib/quokka
+uid=0(root) gid=0(root)
 ETCD_QUOTA_BACKEND_BYTES=8589934592
 Error: --initial-cluster must include infra0=https://10.0.0.1:2380
 `
@@ -533,6 +560,7 @@ holder=worker-1
 m1: LOAD=0.5
 `
 	for script, output := range map[string]string{
+		"# source x\necho 'Wait for \"healthy\". Then source the backup.'; jq '. as $m'; eval \"$(firedrill env)\"": always + ifAllIsRead + "quokka",
 		"set -x; . /etc/os-release; . ./.env": always + ifAllIsRead + "quokka",
 		`set -x; . "$CONFIG"`:                 always + "quokka",
 	} {
@@ -581,6 +609,10 @@ func TestAMissingProgramThatMayBeAPartOfAValueIsMasked(t *testing.T) {
 	m.LearnFile(".env", "WIDGET=correct marble battery\nPHRASE=two marbles\n")
 	if got := m.Output("job: line 3: marbles: command not found"); strings.Contains(got, "marble") {
 		t.Errorf("after eval, got %q, want no part of the value", got)
+	}
+	m.LearnFile("more.env", "WORDS=two cat marbled\n")
+	if got := m.Output("cat: marbled: No such file or directory"); strings.Contains(got, "marble") {
+		t.Errorf("for an argument, got %q, want no part of the value", got)
 	}
 	m.LearnMissing("marble", location.Frame{})
 	m.LearnMissing("mytool", location.Frame{})

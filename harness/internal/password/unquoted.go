@@ -35,6 +35,8 @@ var (
 	endsWithText = lazyregexp.New(`[^":/@=,]$`)
 	// anyAssignment matches the start of an assignment anywhere in a line, even with a name that a shell rejects.
 	anyAssignment = lazyregexp.New(`(?:^|[\s;&|(){"'])\w[\w.-]*(?:\[[^=]*\])?[+:]?=`)
+	// expansionInWord matches a ${…} or $(…) of one word that directly follows a letter or a digit, as a password may have it.
+	expansionInWord = lazyregexp.New(`[[:alnum:]]\$[({]\w+[)}]`)
 	// wholeVariable captures a variable in capitals that begins a value or a part of a path.
 	wholeVariable = lazyregexp.New(`[=/]"?\$([A-Z]+)\b`)
 	// functionStart matches the first line of a function that has several.
@@ -60,60 +62,78 @@ type unassignedWord struct {
 	isSuspect  bool // it looks like a password, continues a secret, or is joined to its value by an operator
 }
 
-// unquotedLine is a line that has an assignment, or that evaluates the output of a command. Of an envFile, it is any line.
+// unquotedLine is a line that has an assignment.
 type unquotedLine struct {
+	file         *fileUse
 	number       int // 0 if it is unknown
 	text         string
 	words        []unassignedWord
-	evaluates    bool
 	isInFunction bool
 }
 
-// hasAsCode reports whether a line has a word where a value cannot be: before its assignment, in a shellExpansion, in the
-// nextCommand, or as a wholeVariable with a common name.
-func (l unquotedLine) hasAsCode(word string) bool {
-	if !strings.Contains(l.text, word) {
-		return false
-	}
-	at := anyAssignment.FindStringIndex(l.text)
+func (l *unquotedLine) isSetting() bool { return l.file.mayBeSourced() && !l.isInFunction }
+
+func (l *unquotedLine) hasAsCode(word string) bool { return strings.Contains(codeIn(l.text), word) }
+
+// codeIn returns the parts of a line where a value cannot be: the text before its assignment, each shellExpansion, the nextCommand,
+// and each wholeVariable with a common name.
+func codeIn(line string) string {
+	at := anyAssignment.FindStringIndex(line)
 	if at == nil {
-		return true
+		return line
 	}
-	before := l.text[:at[0]]
-	value := l.text[at[0]:]
-	code := append(shellExpansion.FindAllString(defaultValue.ReplaceAllString(value, ""), -1), before, nextCommand.FindString(value))
+	value, _, _ := strings.Cut(line[at[0]:], " #")
+	value = expansionInWord.ReplaceAllString(defaultValue.ReplaceAllString(value, ""), "")
+	code := append(shellExpansion.FindAllString(value, -1), line[:at[0]], nextCommand.FindString(value))
 	for _, variable := range wholeVariable.FindAllStringSubmatch(value, -1) {
 		if allowlist.IsUsual(variable[1]) {
 			code = append(code, variable[1])
 		}
 	}
-	return strings.Contains(strings.Join(code, "\n"), word)
+	return strings.Join(code, "\n")
 }
+
+// maxSettingsFile is the size in bytes above which a file that is no script is taken for data, whose words are no code.
+const maxSettingsFile = 64 << 10
 
 // learnUnquotedValues notes the assignments of a file. It masks at once the words that are surely a part of a password.
 func (m *Masker) learnUnquotedValues(f file) {
-	if f.path == "" || document.MatchString(f.path) || hasNoAssignments.MatchString(f.path) || f.language == program {
+	if f.path == "" || document.MatchString(f.path) {
 		return
 	}
+	m.unquoted.noteSourceCommands(f.text)
+	if hasNoAssignments.MatchString(f.path) || f.language == program {
+		return
+	}
+
 	use := m.unquoted.noteFile(path.Base(f.path), f.text)
-	isEnvFile := envFile.MatchString(strings.TrimSuffix(f.path, ".j2"))
+	hasCode := f.language == shell || len(f.text) <= maxSettingsFile
 	isInFunction := false
+	isContinued := false // the value of the line before may go on
 	for before, text := range strings.Split(f.text, "\n") {
-		switch {
-		case strings.HasPrefix(text, "}"), strings.HasPrefix(text, ")"):
-			isInFunction = false
-		case strings.Contains(text, "()") || strings.HasPrefix(text, "function"):
-			isInFunction = isInFunction || functionStart.MatchString(text)
+		if text == "" || isComment(text) {
+			continue
+		}
+		if !strings.ContainsAny(text[:1], " \t{") { // the body of a function is indented
+			isInFunction = (strings.Contains(text, "()") || strings.HasPrefix(text, "function")) && functionStart.MatchString(text)
+		}
+		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
+		if assigns {
+			text = strings.Clone(text) // it must not keep all of the file in memory
+			words := m.unassignedIn(text, use.hasOnlySettings)
+			m.unquoted.add(&unquotedLine{file: use, number: before + 1, text: text, words: words, isInFunction: isInFunction})
 		}
 
-		evaluates := strings.Contains(text, "$(") && evaluatesText.MatchString(text)
-		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
-		if (assigns || evaluates || isEnvFile) && !strings.HasPrefix(strings.TrimSpace(text), "#") {
-			text = strings.Clone(text) // it must not keep all of the file in memory
-			use.add(unquotedLine{
-				number: before + 1, text: text, words: m.unassignedIn(text, use.hasOnlySettings), evaluates: evaluates, isInFunction: isInFunction,
-			})
+		switch {
+		case !hasCode:
+		case isInFunction || !use.mayBeSourced():
+			m.unquoted.code.Add(text)
+		case assigns:
+			m.unquoted.code.Add(codeIn(text))
+		case !use.hasOnlySettings && !isContinued:
+			m.unquoted.code.Add(text)
 		}
+		isContinued = (assigns || isContinued) && strings.ContainsAny(text[len(text)-1:], `,\`)
 	}
 }
 

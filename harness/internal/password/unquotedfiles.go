@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -12,11 +13,14 @@ var (
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
-	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one.
-	sourceCommand = lazyregexp.New(`(?m)(?:^|[;&|{("']|\b(?:then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
-		`(?:(<)\(|(?:\S*\$\([^)]*\))?(?:[^\s;&|]*/)?["']?(\$|[\w.-]+))`)
-	// evaluatesText matches a line that reads assignments from a command, as in `export $(cat .env)`.
-	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?\$\(`)
+	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one. Then it
+	// captures the next word, which shows prose such as "source the backup".
+	sourceCommand = lazyregexp.New(`(?:^|[;&|{(]|[ \t]["'!]|^\s*[\w*|"'-]+\)|\b(?:if|elif|then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
+		`(?:(<)\(|((?:\S*\$\([^)]*\))?[^\s;&|]*/)?["']?(?:[\w.-]*(\$)|([\w.-]+))( [\w$])?)`)
+	// evaluatesText matches a line that reads assignments from a command or a variable, as in `export $(cat .env)`.
+	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
+	// evaluatesKnownText matches such a line whose command prints none of the user's values.
+	evaluatesKnownText = lazyregexp.New(`\$\((?:firedrill env|ssh-agent)\b`)
 	// descriptor matches the base name of /dev/fd/63, which is what `. <(COMMAND)` reads.
 	descriptor = lazyregexp.New(`^\d+$`)
 )
@@ -33,36 +37,36 @@ const (
 // fileUse says what is known about the files with one base name. Errors and traces do not have their paths in the user's project.
 type fileUse struct {
 	isRead          bool
-	isTemplate      bool // its lines may have other numbers on the host
 	isScript        bool // it has #!, or is the runbook
 	hasOnlySettings bool
 	isSourced       bool // by a command in the user's files, or as a trace has shown
-	lines           []unquotedLine
+	lines           []*unquotedLine
 	learned         int // how many of them LearnSourced has seen
 }
 
-// maxUnquotedLines limits the lines that are kept for one name.
-const maxUnquotedLines = 1000
-
-func (use *fileUse) add(l unquotedLine) {
-	if len(use.lines) < maxUnquotedLines {
-		use.lines = append(use.lines, l)
-	}
+func (use *fileUse) hasLineWith(command string) bool {
+	return slices.ContainsFunc(use.lines, func(l *unquotedLine) bool { return strings.Contains(l.text, command) })
 }
 
-func (use *fileUse) mayBeSourced() bool { return !use.isScript || use.hasOnlySettings || use.isSourced }
+func (use *fileUse) isSource() bool { return use.isSourced || use.hasOnlySettings }
+
+func (use *fileUse) mayBeSourced() bool { return use.isSource() || !use.isScript }
 
 // unquotedFiles knows which of the user's files may be sourced, and has their assignments.
 type unquotedFiles struct {
-	files    map[string]*fileUse
-	unread   map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
-	runbooks []string        // their texts
+	files       map[string]*fileUse
+	unread      map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
+	linesByWord map[string][]*unquotedLine
+	code        allowlist.List // the words that the files have outside of values
+	hasSource   bool
+	runbooks    []string // their texts
 }
 
 func (u *unquotedFiles) use(name string) *fileUse {
 	if u.files == nil {
 		u.files = map[string]*fileUse{}
 		u.unread = map[string]bool{}
+		u.linesByWord = map[string][]*unquotedLine{}
 	}
 	if u.files[name] == nil {
 		u.files[name] = &fileUse{hasOnlySettings: envFile.MatchString(name)}
@@ -70,33 +74,72 @@ func (u *unquotedFiles) use(name string) *fileUse {
 	return u.files[name]
 }
 
+// maxUnquotedLines limits the lines that are kept for one file name, and for one word.
+const maxUnquotedLines = 1000
+
+func (u *unquotedFiles) add(l *unquotedLine) {
+	if len(l.file.lines) >= maxUnquotedLines {
+		return
+	}
+	l.file.lines = append(l.file.lines, l)
+	for _, w := range l.words {
+		if len(u.linesByWord[w.text]) < maxUnquotedLines {
+			u.linesByWord[w.text] = append(u.linesByWord[w.text], l)
+		}
+	}
+}
+
 func (u *unquotedFiles) noteFile(fileName, text string) *fileUse {
-	name, isTemplate := strings.CutSuffix(fileName, ".j2")
+	name := strings.TrimSuffix(fileName, ".j2")
 	use := u.use(name)
 	isScript := strings.HasPrefix(text, "#!") || slices.Contains(u.runbooks, text)
 	use.isScript = isScript && (use.isScript || !use.isRead)
 	use.isRead = true
-	use.isTemplate = use.isTemplate || isTemplate
 	use.hasOnlySettings = use.hasOnlySettings || onlySettings.MatchString(text)
 	delete(u.unread, name)
 	return use
 }
 
-// noteSourceCommands notes what the commands in a text source or evaluate.
-func (u *unquotedFiles) noteSourceCommands(text string) {
-	if strings.Contains(text, "$(") && evaluatesText.MatchString(text) {
-		u.noteSourced(evaluatedText)
+func (u *unquotedFiles) noteRunbook(text string) {
+	if !strings.Contains(text, "\x00") {
+		u.runbooks = append(u.runbooks, text)
+		u.code.Add(text)
+		u.noteSourceCommands(text)
 	}
-	if strings.Contains(text, ". ") || strings.Contains(text, "source") {
-		for _, command := range sourceCommand.FindAllStringSubmatch(text, -1) {
-			u.noteSourced(strings.Clone(command[1] + command[2]))
+}
+
+// noteSourceCommands notes what the commands in a file source or evaluate.
+func (u *unquotedFiles) noteSourceCommands(text string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		if isComment(line) {
+			continue
+		}
+		if evaluates(line) {
+			u.noteSourced(evaluatedText)
+		}
+		if !strings.Contains(line, ". ") && !strings.Contains(line, "source") {
+			continue
+		}
+		for _, command := range sourceCommand.FindAllStringSubmatch(line, -1) {
+			isProse := command[2] == "" && command[5] != "" && !strings.Contains(command[4], ".")
+			if !isProse {
+				u.noteSourced(strings.Clone(command[1] + command[3] + command[4]))
+			}
 		}
 	}
+}
+
+func isComment(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "#") }
+
+func evaluates(line string) bool {
+	hasKeyword := strings.Contains(line, "eval") || strings.Contains(line, "export")
+	return hasKeyword && evaluatesText.MatchString(line) && !evaluatesKnownText.MatchString(line)
 }
 
 func (u *unquotedFiles) noteSourced(name string) *fileUse {
 	use := u.use(name)
 	use.isSourced = true
+	u.hasSource = true
 	if !use.isRead && !slices.Contains(systemSources, name) {
 		u.unread[name] = true
 	}
@@ -104,3 +147,9 @@ func (u *unquotedFiles) noteSourced(name string) *fileUse {
 }
 
 func (u *unquotedFiles) hasUnreadSource() bool { return len(u.unread) > 0 }
+
+// isForeign reports whether a word is in the code of none of the files, or looks like a password. Then it comes from a text that
+// has not been read: from an evaluated one, a rendered template, or another file with the same name.
+func (u *unquotedFiles) isForeign(word string) bool {
+	return isMixedCaseSecret(word) || allowlist.Replace(word, "", func(part string) bool { return !u.code.WasAdded(part) }) != word
+}
