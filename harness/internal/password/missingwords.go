@@ -138,12 +138,25 @@ func (m *Masker) LearnSourced(file, command string) {
 	}
 	for _, l := range use.lines[use.learned:] {
 		for _, w := range l.words {
-			if !l.isInFunction && (w.isSuspect || (w.isVariable && use.hasOnlySettings)) && m.mayBePart(w, l) {
+			if !l.isInFunction && (w.isSuspect || (w.isVariable && (use.hasOnlySettings || !use.isRead))) && m.mayBePart(w, l) {
 				m.learnUncommonPart(w.text)
 			}
 		}
 	}
 	use.learned = len(use.lines)
+}
+
+// LearnIfEvaluated is LearnSourced for a command that may come from `eval "$(…)"`, and reports whether it does. A trace does not
+// show that, but none of the user's files assigns its variable.
+func (m *Masker) LearnIfEvaluated(command string) bool {
+	m.mu.Lock()
+	assignment := envLine.FindStringSubmatch(command)
+	isEvaluated := m.unquoted.unread[evaluatedText] && assignment != nil && !m.settings.assigned[assignment[1]]
+	m.mu.Unlock()
+	if isEvaluated {
+		m.LearnSourced(evaluatedText, command)
+	}
+	return isEvaluated
 }
 
 // mayBePart reports whether a word may be a part of its value. In a sourced file, any word may be. A function and a script that runs

@@ -73,12 +73,14 @@ func LearnMissing(passwords *password.Masker, s harness.Sighting) {
 
 func (m traceMasker) lack(l *harness.Lack) { l.Name = words.Clip(m.text(l.Name), maxSightingText) }
 
-// learnSourced tells the masker which commands of a job are in a sourced file.
+// learnSourced tells the masker which commands of a job are in a sourced file or an evaluated text.
 func (m traceMasker) learnSourced(all []harness.TracedCommand) {
 	sourcesAt := map[string]bool{}
 	for _, c := range all {
 		if stack := location.Parse(c.Place); sourcesAt[stack.Callers().String()] {
 			m.passwords.LearnSourced(stack.Innermost().File, c.Text)
+		} else {
+			m.passwords.LearnIfEvaluated(c.Text)
 		}
 		if program, _, _ := strings.Cut(c.Text, " "); program == "." || program == "source" {
 			sourcesAt[c.Place] = true

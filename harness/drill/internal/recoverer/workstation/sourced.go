@@ -17,17 +17,20 @@ import (
 // usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
 var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 
-// hideValues removes the values from an assignment in a sourced file. Such a file often has secrets that no rule would recognise,
+// hideValues removes the values from an assignment in a sourced file or an evaluated text. Such a file often has secrets that no rule would recognise,
 // and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
 	t.hidden = hiddenEcho{}
-	if !isSourced {
+	passwords := t.secrets.passwords
+	switch {
+	case isSourced:
+		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+		passwords.LearnSourced(file, e.text)
+		if t.sourced != nil {
+			t.sourced.Store(file, true)
+		}
+	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
 		return
-	}
-	file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-	t.secrets.passwords.LearnSourced(file, e.text)
-	if t.sourced != nil {
-		t.sourced.Store(file, true)
 	}
 
 	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)

@@ -57,6 +57,26 @@ echo loaded
 	}
 }
 
+func TestTheValuesOfAnEvaluatedTextAreNotTraced(t *testing.T) {
+	const script = "eval \"$(cat decrypted)\"\nown=visible\n"
+	var printed strings.Builder
+	tr := &trace{out: &printed, seen: newSightings()}
+	tr.secrets.passwords = &password.Masker{}
+	tr.secrets.passwords.LearnScript(script, nil)
+	_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script,
+		"decrypted": "A=marble\nB=marble marbled marbles\nC=xy$marbling\n",
+	}))
+
+	got := tr.secrets.passwords.Output(printed.String())
+	for _, c := range tr.recent {
+		got += tr.secrets.passwords.Known(fmt.Sprintln(c.event.text, c.event.expanded))
+	}
+	if strings.Contains(got, "marbl") || !strings.Contains(got, "A=***") || !strings.Contains(got, "own=visible") {
+		t.Errorf("got\n%s\nwant the names without their values, and the script's own assignment", got)
+	}
+}
+
 // progress masks each write like the progress of a drill.
 type progress struct {
 	password.Stream
