@@ -125,7 +125,9 @@ func learnFile(masker *password.Masker, dir userdir.Copy, f userdir.File) {
 const loginExample = "ETCDCTL_USER=NAME:PASSWORD"
 
 // ownText returns a text without the starters' unedited library and usage example, which have no secrets.
-func ownText(text string) string { return strings.ReplaceAll(starter.Outline(text), loginExample, "") }
+func ownText(text string) string {
+	return strings.ReplaceAll(starter.Outline(starter.WithoutJobSources(text)), loginExample, "")
+}
 
 // lineStartNear returns the start of the line at an offset, but goes back at most partOverlap bytes.
 func lineStartNear(text []byte, offset int) int {

@@ -49,7 +49,7 @@ func (f *echoFilter) apply(m *Masker, text string) string {
 	var masked strings.Builder
 	for line := range strings.Lines(text) {
 		content := strings.TrimRight(line, "\r\n")
-		parts := strings.Split(content, `\n`) // Ansible quotes the output of a task as JSON
+		parts := strings.Split(m.maskQuotedSource(content), `\n`) // Ansible quotes the output of a task as JSON
 		for i, part := range parts {
 			plain := colour.ReplaceAllString(part, "")
 			if changed := f.line(m, plain); changed != plain {
@@ -63,7 +63,6 @@ func (f *echoFilter) apply(m *Masker, text string) string {
 
 // line masks a line without colours.
 func (f *echoFilter) line(m *Masker, line string) string {
-	line = m.maskQuotedSource(line)
 	if !f.isRestricted {
 		line = f.withoutSettings(m, line)
 	}

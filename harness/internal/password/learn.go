@@ -154,6 +154,7 @@ func (m *Masker) learn(script string) []span {
 func (m *Masker) search(script string) []span {
 	m.learnPrivateKeys(script)
 	m.learnTracing(script)
+	m.unquoted.noteNamedSources(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {

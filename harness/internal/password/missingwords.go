@@ -98,7 +98,11 @@ func (m *Masker) learnValuesWith(word string) (isPart bool) {
 		isPart = true
 		for _, w := range l.words {
 			isArgument := strings.HasPrefix(w.text, "-") || strings.Contains(w.text, "/")
-			if !w.isVariable && !isArgument && m.mayBePart(w, l) {
+			switch {
+			case !m.mayBePart(w, l):
+			case w.text == word && w.isSuspect && path.IsAbs(word): // learnPart takes it for a path that a check needs
+				m.remember(secret{text: word})
+			case !w.isVariable && !isArgument:
 				m.learnUncommonPart(w.text)
 			}
 		}

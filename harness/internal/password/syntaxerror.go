@@ -3,6 +3,7 @@ package password
 import (
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -23,8 +24,9 @@ func (m *Masker) maskQuotedSource(line string) string {
 	if at == nil || line[at[4]:at[5]] == "newline" {
 		return line
 	}
-	use := m.unquoted.use(line[at[2]:at[3]])
-	if !use.mayBeSourced() && !m.unquoted.unread[evaluatedText] {
+	file := line[at[2]:at[3]]
+	isOfCommand := file == "-c" || shellscan.IsShell(strings.TrimPrefix(file, "-")) // as in ssh and sh -c
+	if (isOfCommand || !m.unquoted.use(file).mayBeSourced()) && !m.unquoted.unread[evaluatedText] && !strings.Contains(line, ": eval: ") {
 		return line
 	}
 	return line[:at[4]] + mask + line[at[5]:]

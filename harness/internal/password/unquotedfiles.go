@@ -16,7 +16,7 @@ var (
 	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one. Then it
 	// captures the next word, which shows prose such as "source the backup".
 	sourceCommand = lazyregexp.New(`(?:^|[;&|{(]|[ \t]["'!]|^\s*[\w*|"'-]+\)|\b(?:if|elif|then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
-		`(?:(<)\(|((?:\S*\$\([^)]*\))?[^\s;&|]*/)?["']?(?:[\w.-]*(\$)|([\w.-]+))( [\w$])?)`)
+		`(?:(<)\(|((?:\S*\$\([^)]*\))?[^\s;&|]*/)?["']?(?:[\w.-]*(\$)|([\w.-]+))( [A-Za-z$])?)`)
 	// evaluatesText matches a line that reads assignments from a command or a variable, as in `export $(cat .env)`.
 	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
 	// evaluatesKnownText matches such a line whose command prints none of the user's values.
@@ -117,16 +117,36 @@ func (u *unquotedFiles) noteSourceCommands(text string) {
 		if evaluates(line) {
 			u.noteSourced(evaluatedText)
 		}
-		if !strings.Contains(line, ". ") && !strings.Contains(line, "source") {
-			continue
+		for _, name := range sourcesIn(line) {
+			u.noteSourced(name)
 		}
-		for _, command := range sourceCommand.FindAllStringSubmatch(line, -1) {
-			isProse := command[2] == "" && command[5] != "" && !strings.Contains(command[4], ".")
-			if !isProse {
-				u.noteSourced(strings.Clone(command[1] + command[3] + command[4]))
+	}
+}
+
+// noteNamedSources notes the files that a command sources by name. The user's files may have the command in another form: after
+// the fields of a crontab, or as a template. It ignores eval and computed names, which firedrill's own commands have too.
+func (u *unquotedFiles) noteNamedSources(command string) {
+	for line := range strings.SplitSeq(command, "\n") {
+		for _, name := range sourcesIn(line) {
+			if name != computedSource && name != "<" {
+				u.noteSourced(name)
 			}
 		}
 	}
+}
+
+// sourcesIn returns what a line sources: see sourceCommand.
+func sourcesIn(line string) (names []string) {
+	if isComment(line) || (!strings.Contains(line, ". ") && !strings.Contains(line, "source")) {
+		return nil
+	}
+	for _, command := range sourceCommand.FindAllStringSubmatch(line, -1) {
+		isProse := command[2] == "" && command[5] != "" && !strings.Contains(command[4], ".")
+		if !isProse {
+			names = append(names, strings.Clone(command[1]+command[3]+command[4]))
+		}
+	}
+	return names
 }
 
 func isComment(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "#") }
