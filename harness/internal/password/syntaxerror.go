@@ -20,6 +20,16 @@ func (m *Masker) maskQuotedSource(line string) string {
 	if !strings.Contains(line, "`") {
 		return line
 	}
+	var masked strings.Builder
+	for message := range strings.SplitAfterSeq(line, `'\n`) { // Ansible quotes all messages in one string, and also in a list
+		for element := range strings.SplitAfterSeq(message, `'", "`) {
+			masked.WriteString(m.maskQuoteIn(element))
+		}
+	}
+	return masked.String()
+}
+
+func (m *Masker) maskQuoteIn(line string) string {
 	at := quotedSource.FindStringSubmatchIndex(line)
 	if at == nil || line[at[4]:at[5]] == "newline" {
 		return line

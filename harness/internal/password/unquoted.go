@@ -119,6 +119,9 @@ func (m *Masker) learnUnquotedValues(f file) {
 		}
 		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
 		if assigns {
+			if !use.hasOnlySettings {
+				m.unquoted.noteScriptVariables(text)
+			}
 			text = strings.Clone(text) // it must not keep all of the file in memory
 			words := m.unassignedIn(text, use.hasOnlySettings)
 			m.unquoted.add(&unquotedLine{file: use, number: before + 1, text: text, words: words, isInFunction: isInFunction})

@@ -1,6 +1,7 @@
 package password
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -191,7 +192,7 @@ restore: line 2: quokka: command not found
 }
 
 func TestAFileThatOnlyACommandSourcesShowsNoPartOfAValue(t *testing.T) {
-	for _, load := range []string{". ./secrets && true", "PATH=$PATH:.; . secrets 2>&1"} {
+	for _, load := range []string{". ./secrets && true", "PATH=$PATH:.; . secrets 2>&1", `PATH=$PATH:.; . "secrets"`} {
 		command := load + "; ls /srv/backups/none || true"
 		for _, shell := range []string{"bash", "sh"} {
 			m := new(Masker)
@@ -206,5 +207,23 @@ func TestASyntaxErrorInACommandStays(t *testing.T) {
 	const output = "bash: -c: line 1: syntax error near unexpected token `done'\nbash: line 4: `true; done'\n"
 	if got := new(Masker).Output(output); got != output {
 		t.Errorf("got %q, want %q", got, output)
+	}
+}
+
+func TestEachSyntaxErrorInAnsiblesResultIsMaskedByItself(t *testing.T) {
+	const result = `{"stderr": "bash: -c: line 1: ` + "`done'" + `\n./.env: line 1: ` + "`W=%s'" + `\nls: cannot access '/srv/a': No such file"}`
+	if got, want := new(Masker).Output(fmt.Sprintf(result, "two(marble")), fmt.Sprintf(result, mask); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestOnlyAnAssignmentThatNoScriptHasIsEvaluated(t *testing.T) {
+	m := new(Masker)
+	m.LearnScript("eval \"$(cat decrypted)\"\nif ! API=3 fetchsnap nightly.db; then exit; fi\n", nil)
+	m.LearnFile(".env.example", "W=x\n")
+	for command, want := range map[string]bool{"API=3 fetchsnap nightly.db": false, "W=marble": true, "ls": false} {
+		if got := m.LearnIfEvaluated(command); got != want {
+			t.Errorf("%s: got %t, want %t", command, got, want)
+		}
 	}
 }

@@ -13,10 +13,11 @@ var (
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
-	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one. Then it
-	// captures the next word, which shows prose such as "source the backup".
+	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one. It also
+	// captures a directory, a quote and the end of the command, which prose such as "source the backup" lacks.
 	sourceCommand = lazyregexp.New(`(?:^|[;&|{(]|[ \t]["'!]|^\s*[\w*|"'-]+\)|\b(?:if|elif|then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
-		`(?:(<)\(|((?:\S*\$\([^)]*\))?[^\s;&|]*/)?["']?(?:[\w.-]*(\$)|([\w.-]+))( [A-Za-z$])?)`)
+		`(?:(?P<substituted><)\(|(?P<directory>(?:\S*\$\([^)]*\))?[^\s;&|]*/)?(?P<quote>["'])?` +
+		`(?:[\w.-]*(?P<computed>\$)|(?P<name>[\w.-]+))(?P<end>[ \t]*(?:$|[;&|)}#]|\d?>))?)`)
 	// evaluatesText matches a line that reads assignments from a command or a variable, as in `export $(cat .env)`.
 	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
 	// evaluatesKnownText matches such a line whose command prints none of the user's values.
@@ -30,8 +31,9 @@ var systemSources = []string{"activate", "init-functions", "os-release", "profil
 
 // The names of sources that are not files with a literal name.
 const (
-	computedSource = "$"
-	evaluatedText  = "eval" // as dash's errors have it
+	computedSource    = "$"
+	substitutedSource = "<"    // as in `. <(COMMAND)`
+	evaluatedText     = "eval" // as dash's errors have it
 )
 
 // fileUse says what is known about the files with one base name. Errors and traces do not have their paths in the user's project.
@@ -54,12 +56,13 @@ func (use *fileUse) mayBeSourced() bool { return use.isSource() || !use.isScript
 
 // unquotedFiles knows which of the user's files may be sourced, and has their assignments.
 type unquotedFiles struct {
-	files       map[string]*fileUse
-	unread      map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
-	linesByWord map[string][]*unquotedLine
-	code        allowlist.List // the words that the files have outside of values
-	hasSource   bool
-	runbooks    []string // their texts
+	files           map[string]*fileUse
+	unread          map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
+	linesByWord     map[string][]*unquotedLine
+	code            allowlist.List // the words that the files have outside of values
+	scriptVariables map[string]bool
+	hasSource       bool
+	runbooks        []string // their texts
 }
 
 func (u *unquotedFiles) use(name string) *fileUse {
@@ -104,7 +107,18 @@ func (u *unquotedFiles) noteRunbook(text string) {
 	if !strings.Contains(text, "\x00") {
 		u.runbooks = append(u.runbooks, text)
 		u.code.Add(text)
+		u.noteScriptVariables(text)
 		u.noteSourceCommands(text)
+	}
+}
+
+// noteScriptVariables notes each NAME= in a text that is not only settings.
+func (u *unquotedFiles) noteScriptVariables(text string) {
+	if u.scriptVariables == nil {
+		u.scriptVariables = map[string]bool{}
+	}
+	for _, assignment := range settingName.FindAllStringSubmatch(text, -1) {
+		u.scriptVariables[strings.Clone(assignment[1])] = true
 	}
 }
 
@@ -128,7 +142,7 @@ func (u *unquotedFiles) noteSourceCommands(text string) {
 func (u *unquotedFiles) noteNamedSources(command string) {
 	for line := range strings.SplitSeq(command, "\n") {
 		for _, name := range sourcesIn(line) {
-			if name != computedSource && name != "<" {
+			if name != computedSource && name != substitutedSource {
 				u.noteSourced(name)
 			}
 		}
@@ -140,10 +154,16 @@ func sourcesIn(line string) (names []string) {
 	if isComment(line) || (!strings.Contains(line, ". ") && !strings.Contains(line, "source")) {
 		return nil
 	}
-	for _, command := range sourceCommand.FindAllStringSubmatch(line, -1) {
-		isProse := command[2] == "" && command[5] != "" && !strings.Contains(command[4], ".")
-		if !isProse {
-			names = append(names, strings.Clone(command[1]+command[3]+command[4]))
+	for _, at := range sourceCommand.FindAllStringSubmatchIndex(line, -1) {
+		has := func(group string) bool { return at[2*sourceCommand.SubexpIndex(group)] >= 0 }
+		name := string(sourceCommand.ExpandString(nil, "$name", line, at))
+		switch {
+		case has("substituted"):
+			names = append(names, substitutedSource)
+		case has("computed"):
+			names = append(names, computedSource)
+		case has("directory"), has("quote"), has("end"), strings.Contains(strings.TrimRight(name, "."), "."):
+			names = append(names, name)
 		}
 	}
 	return names
