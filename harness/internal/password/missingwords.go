@@ -151,11 +151,10 @@ func (m *Masker) LearnSourced(file, command string) {
 }
 
 // LearnIfEvaluated is LearnSourced for a command that may come from `eval "$(…)"`, and reports whether it does. A trace does not
-// show that, but none of the user's scripts assigns its variable.
+// show that, but none of the user's scripts has its assignment.
 func (m *Masker) LearnIfEvaluated(command string) bool {
 	m.mu.Lock()
-	assignment := envLine.FindStringSubmatch(command)
-	isEvaluated := m.unquoted.unread[evaluatedText] && assignment != nil && !m.unquoted.scriptVariables[assignment[1]]
+	isEvaluated := m.unquoted.unread[evaluatedText] && envLine.MatchString(command) && !m.unquoted.isOfScript(command)
 	m.mu.Unlock()
 	if isEvaluated {
 		m.LearnSourced(evaluatedText, command)

@@ -463,8 +463,8 @@ holder=worker-1
 m1: LOAD=0.5
 `
 	for script, output := range map[string]string{
-		"# source x\necho 'Wait for \"healthy\". Then source the backup.'; jq '. as $m'; eval \"$(firedrill env)\"": always + ifAllIsRead + "quokka",
-		`echo "source snapshot: $f" "source revision 12" "source backup"; jq '. - ["a"]'`:                           always + ifAllIsRead + "quokka",
+		"# source x\necho 'Wait for \"healthy\". Then source the backup.'; jq '. as $m'; eval \"$(firedrill env)\"":       always + ifAllIsRead + "quokka",
+		`echo "source snapshot: $f" "source revision 12" "source backup" "source is $a" 'source missing'; jq '. - ["a"]'`: always + ifAllIsRead + "quokka",
 		"set -x; . /etc/os-release; . ./.env": always + ifAllIsRead + "quokka",
 		`set -x; . "$CONFIG"`:                 always + "quokka",
 	} {

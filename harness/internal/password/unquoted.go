@@ -120,7 +120,7 @@ func (m *Masker) learnUnquotedValues(f file) {
 		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
 		if assigns {
 			if !use.hasOnlySettings {
-				m.unquoted.noteScriptVariables(text)
+				m.unquoted.noteScriptAssignments(text)
 			}
 			text = strings.Clone(text) // it must not keep all of the file in memory
 			words := m.unassignedIn(text, use.hasOnlySettings)

@@ -192,8 +192,10 @@ restore: line 2: quokka: command not found
 }
 
 func TestAFileThatOnlyACommandSourcesShowsNoPartOfAValue(t *testing.T) {
-	for _, load := range []string{". ./secrets && true", "PATH=$PATH:.; . secrets 2>&1", `PATH=$PATH:.; . "secrets"`} {
-		command := load + "; ls /srv/backups/none || true"
+	for _, load := range []string{
+		". ./secrets && true", ". secrets 2>&1", `. "secrets"`, ". secrets --quiet", `. secrets "$1"`, ". secrets \\\n|| true", "sh -c '. secrets'",
+	} {
+		command := "PATH=$PATH:.; " + load + "; ls /srv/backups/none || true"
 		for _, shell := range []string{"bash", "sh"} {
 			m := new(Masker)
 			m.Learn(command)
@@ -219,9 +221,13 @@ func TestEachSyntaxErrorInAnsiblesResultIsMaskedByItself(t *testing.T) {
 
 func TestOnlyAnAssignmentThatNoScriptHasIsEvaluated(t *testing.T) {
 	m := new(Masker)
-	m.LearnScript("eval \"$(cat decrypted)\"\nif ! API=3 fetchsnap nightly.db; then exit; fi\n", nil)
+	m.LearnScript("eval \"$(cat decrypted)\"\nif ! API=3 fetchsnap nightly.db; then exit; fi\nW=default # or W=<value>\n", nil)
 	m.LearnFile(".env.example", "W=x\n")
-	for command, want := range map[string]bool{"API=3 fetchsnap nightly.db": false, "W=marble": true, "ls": false} {
+	for command, want := range map[string]bool{
+		"API=3 fetchsnap nightly.db": false, "W=marble": true, `W='$2b$marble'`: true,
+		"W=default": false, `W="$x"`: false,
+		"ls": false,
+	} {
 		if got := m.LearnIfEvaluated(command); got != want {
 			t.Errorf("%s: got %t, want %t", command, got, want)
 		}

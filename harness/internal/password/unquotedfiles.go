@@ -17,11 +17,18 @@ var (
 	// captures a directory, a quote and the end of the command, which prose such as "source the backup" lacks.
 	sourceCommand = lazyregexp.New(`(?:^|[;&|{(]|[ \t]["'!]|^\s*[\w*|"'-]+\)|\b(?:if|elif|then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
 		`(?:(?P<substituted><)\(|(?P<directory>(?:\S*\$\([^)]*\))?[^\s;&|]*/)?(?P<quote>["'])?` +
-		`(?:[\w.-]*(?P<computed>\$)|(?P<name>[\w.-]+))(?P<end>[ \t]*(?:$|[;&|)}#]|\d?>))?)`)
+		`(?:[\w.-]*(?P<computed>\$)|(?P<name>[\w.-]+))(?P<end>\s*(?:$|[;&|)}#<\\\x60]|\d?>))?)`)
 	// evaluatesText matches a line that reads assignments from a command or a variable, as in `export $(cat .env)`.
 	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
 	// evaluatesKnownText matches such a line whose command prints none of the user's values.
 	evaluatesKnownText = lazyregexp.New(`\$\((?:firedrill env|ssh-agent)\b`)
+	// runsString matches a text that ends before a command in quotes, and afterSource what may follow the name of a sourced file.
+	runsString  = lazyregexp.New(`\bssh\b|\s-\w*c$|\beval$`)
+	afterSource = lazyregexp.New(`^(?:["']| --| "?\$)`)
+	// assignmentWord captures NAME=, and matches its value up to a blank or an operator. A trace has that text as it is written.
+	assignmentWord = lazyregexp.New(`(\w+=)[^\s;&|()<>]*`)
+	// withoutLiterals matches an assignment in the trace of a job, which omits the literal text.
+	withoutLiterals = lazyregexp.New(`^\w+=(?:"["$]|$)`)
 	// descriptor matches the base name of /dev/fd/63, which is what `. <(COMMAND)` reads.
 	descriptor = lazyregexp.New(`^\d+$`)
 )
@@ -56,13 +63,13 @@ func (use *fileUse) mayBeSourced() bool { return use.isSource() || !use.isScript
 
 // unquotedFiles knows which of the user's files may be sourced, and has their assignments.
 type unquotedFiles struct {
-	files           map[string]*fileUse
-	unread          map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
-	linesByWord     map[string][]*unquotedLine
-	code            allowlist.List // the words that the files have outside of values
-	scriptVariables map[string]bool
-	hasSource       bool
-	runbooks        []string // their texts
+	files             map[string]*fileUse
+	unread            map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
+	linesByWord       map[string][]*unquotedLine
+	code              allowlist.List // the words that the files have outside of values
+	scriptAssignments map[string]bool
+	hasSource         bool
+	runbooks          []string // their texts
 }
 
 func (u *unquotedFiles) use(name string) *fileUse {
@@ -107,19 +114,26 @@ func (u *unquotedFiles) noteRunbook(text string) {
 	if !strings.Contains(text, "\x00") {
 		u.runbooks = append(u.runbooks, text)
 		u.code.Add(text)
-		u.noteScriptVariables(text)
+		u.noteScriptAssignments(text)
 		u.noteSourceCommands(text)
 	}
 }
 
-// noteScriptVariables notes each NAME= in a text that is not only settings.
-func (u *unquotedFiles) noteScriptVariables(text string) {
-	if u.scriptVariables == nil {
-		u.scriptVariables = map[string]bool{}
+// noteScriptAssignments notes how the assignments begin in a text that is not only settings.
+func (u *unquotedFiles) noteScriptAssignments(text string) {
+	if u.scriptAssignments == nil {
+		u.scriptAssignments = map[string]bool{}
 	}
-	for _, assignment := range settingName.FindAllStringSubmatch(text, -1) {
-		u.scriptVariables[strings.Clone(assignment[1])] = true
+	for _, word := range assignmentWord.FindAllStringSubmatch(strings.Clone(text), -1) {
+		u.scriptAssignments[word[0]] = true
+		u.scriptAssignments[word[1]] = true
 	}
+}
+
+// isOfScript reports whether a script has the first assignment of a command.
+func (u *unquotedFiles) isOfScript(command string) bool {
+	word := assignmentWord.FindStringSubmatch(command)
+	return word != nil && (u.scriptAssignments[word[0]] || (withoutLiterals.MatchString(word[0]) && u.scriptAssignments[word[1]]))
 }
 
 // noteSourceCommands notes what the commands in a file source or evaluate.
@@ -157,12 +171,14 @@ func sourcesIn(line string) (names []string) {
 	for _, at := range sourceCommand.FindAllStringSubmatchIndex(line, -1) {
 		has := func(group string) bool { return at[2*sourceCommand.SubexpIndex(group)] >= 0 }
 		name := string(sourceCommand.ExpandString(nil, "$name", line, at))
+		isInString := strings.ContainsAny(line[at[0]:min(at[0]+2, len(line))], `"'`) // a message, a filter of jq, or a command
+		hasCommandForm := afterSource.MatchString(line[at[1]:]) && (!isInString || runsString.MatchString(line[:at[0]]))
 		switch {
 		case has("substituted"):
 			names = append(names, substitutedSource)
 		case has("computed"):
 			names = append(names, computedSource)
-		case has("directory"), has("quote"), has("end"), strings.Contains(strings.TrimRight(name, "."), "."):
+		case has("directory"), has("quote"), has("end"), hasCommandForm, strings.Contains(strings.TrimRight(name, "."), "."):
 			names = append(names, name)
 		}
 	}
