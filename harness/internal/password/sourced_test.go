@@ -465,6 +465,7 @@ m1: LOAD=0.5
 	for script, output := range map[string]string{
 		"# source x\necho 'Wait for \"healthy\". Then source the backup.'; jq '. as $m'; eval \"$(firedrill env)\"":       always + ifAllIsRead + "quokka",
 		`echo "source snapshot: $f" "source revision 12" "source backup" "source is $a" 'source missing'; jq '. - ["a"]'`: always + ifAllIsRead + "quokka",
+		`ssh m1 true | jq -c '.[] | . as $m | if .a then .a else . end' || printf "source missing\n"`:                     always + ifAllIsRead + "quokka",
 		"set -x; . /etc/os-release; . ./.env": always + ifAllIsRead + "quokka",
 		`set -x; . "$CONFIG"`:                 always + "quokka",
 	} {

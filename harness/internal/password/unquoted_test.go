@@ -225,6 +225,7 @@ func TestOnlyAnAssignmentThatNoScriptHasIsEvaluated(t *testing.T) {
 	m.LearnFile(".env.example", "W=x\n")
 	for command, want := range map[string]bool{
 		"API=3 fetchsnap nightly.db": false, "W=marble": true, `W='$2b$marble'`: true,
+		`W="$2b$marble"`: true, "W=default Z=marble": true,
 		"W=default": false, `W="$x"`: false,
 		"ls": false,
 	} {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -13,22 +14,18 @@ var (
 	envFile = lazyregexp.New(`\.env(?:[.-][\w.-]+)?$`)
 	// onlySettings matches a file whose lines all begin like an assignment or a comment, or are `set -a` or `umask`.
 	onlySettings = lazyregexp.New(`^(?:(?:[ \t]*(?:set [-+](?:a|o allexport)|umask \d+)?[ \t]*(?:#.*)?|` + beforeName + `\w+=.*)(?:\n|$))*$`)
-	// sourceCommand captures the base name of the file that a command sources, or the sign that begins a computed one. It also
-	// captures a directory, a quote and the end of the command, which prose such as "source the backup" lacks.
+	// sourceCommand captures the directory and the base name of the file that a command sources, or the sign that begins a computed
+	// name. It is a pattern, because the command may be in a file of any language.
 	sourceCommand = lazyregexp.New(`(?:^|[;&|{(]|[ \t]["'!]|^\s*[\w*|"'-]+\)|\b(?:if|elif|then|else|do) )[ \t]*(?:\.|source)[ \t]+` +
-		`(?:(?P<substituted><)\(|(?P<directory>(?:\S*\$\([^)]*\))?[^\s;&|]*/)?(?P<quote>["'])?` +
-		`(?:[\w.-]*(?P<computed>\$)|(?P<name>[\w.-]+))(?P<end>\s*(?:$|[;&|)}#<\\\x60]|\d?>))?)`)
+		`(?:(<)\(|((?:\S*\$\([^)]*\))?[^\s;&|]*/)?["']?(?:[\w.-]*(\$)|([\w.-]+)))`)
 	// evaluatesText matches a line that reads assignments from a command or a variable, as in `export $(cat .env)`.
 	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
 	// evaluatesKnownText matches such a line whose command prints none of the user's values.
 	evaluatesKnownText = lazyregexp.New(`\$\((?:firedrill env|ssh-agent)\b`)
-	// runsString matches a text that ends before a command in quotes, and afterSource what may follow the name of a sourced file.
-	runsString  = lazyregexp.New(`\bssh\b|\s-\w*c$|\beval$`)
-	afterSource = lazyregexp.New(`^(?:["']| --| "?\$)`)
 	// assignmentWord captures NAME=, and matches its value up to a blank or an operator. A trace has that text as it is written.
-	assignmentWord = lazyregexp.New(`(\w+=)[^\s;&|()<>]*`)
-	// withoutLiterals matches an assignment in the trace of a job, which omits the literal text.
-	withoutLiterals = lazyregexp.New(`^\w+=(?:"["$]|$)`)
+	assignmentWord = lazyregexp.New(`(\w+=)(?:"[^"\n(]*"|'[^'\n]*'|[^\s;&|()<>"'\\\x60])*`)
+	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.
+	withoutLiterals = lazyregexp.New(`^(?:\w+= )*\w+="(?:\$(?:\w+|\([^)]*\))(?: \$(?:\w+|\([^)]*\)))*)?"$`)
 	// descriptor matches the base name of /dev/fd/63, which is what `. <(COMMAND)` reads.
 	descriptor = lazyregexp.New(`^\d+$`)
 )
@@ -130,10 +127,12 @@ func (u *unquotedFiles) noteScriptAssignments(text string) {
 	}
 }
 
-// isOfScript reports whether a script has the first assignment of a command.
+// isOfScript reports whether a script has each assignment of a command.
 func (u *unquotedFiles) isOfScript(command string) bool {
-	word := assignmentWord.FindStringSubmatch(command)
-	return word != nil && (u.scriptAssignments[word[0]] || (withoutLiterals.MatchString(word[0]) && u.scriptAssignments[word[1]]))
+	hasOnlyNames := withoutLiterals.MatchString(command)
+	return !slices.ContainsFunc(assignmentWord.FindAllStringSubmatch(command, maxAssignments), func(word []string) bool {
+		return !u.scriptAssignments[word[0]] && (!hasOnlyNames || !u.scriptAssignments[word[1]])
+	})
 }
 
 // noteSourceCommands notes what the commands in a file source or evaluate.
@@ -168,21 +167,26 @@ func sourcesIn(line string) (names []string) {
 	if isComment(line) || (!strings.Contains(line, ". ") && !strings.Contains(line, "source")) {
 		return nil
 	}
-	for _, at := range sourceCommand.FindAllStringSubmatchIndex(line, -1) {
-		has := func(group string) bool { return at[2*sourceCommand.SubexpIndex(group)] >= 0 }
-		name := string(sourceCommand.ExpandString(nil, "$name", line, at))
-		isInString := strings.ContainsAny(line[at[0]:min(at[0]+2, len(line))], `"'`) // a message, a filter of jq, or a command
-		hasCommandForm := afterSource.MatchString(line[at[1]:]) && (!isInString || runsString.MatchString(line[:at[0]]))
-		switch {
-		case has("substituted"):
-			names = append(names, substitutedSource)
-		case has("computed"):
-			names = append(names, computedSource)
-		case has("directory"), has("quote"), has("end"), hasCommandForm, strings.Contains(strings.TrimRight(name, "."), "."):
-			names = append(names, name)
+	for _, command := range sourceCommand.FindAllStringSubmatch(line, maxSourceCommands) {
+		name := command[1] + command[3] + command[4]
+		isBare := command[4] != "" && command[2] == "" && !strings.Contains(strings.TrimRight(name, "."), ".")
+		if !isBare || sourcesBareName(line, name) {
+			names = append(names, strings.Clone(name))
 		}
 	}
 	return names
+}
+
+// maxSourceCommands limits those that are read on one line, because each may take a parse of it.
+const maxSourceCommands = 20
+
+// sourcesBareName reports whether a line runs `source NAME`, also in ssh or sh -c. Such a name has no directory and no extension, so
+// a pattern cannot tell it from a message, from prose such as "source the backup", or from jq's `. as $x` and `else . end`.
+func sourcesBareName(line, name string) bool {
+	return name != "as" && name != "end" && slices.ContainsFunc(shellscan.Calls(strings.TrimRight(line, "\\\r")), func(c shellscan.Call) bool {
+		isSource := (c.Program == "." || c.Program == "source") && len(c.Args) > 0 && c.Args[0] == name
+		return isSource && (len(c.Args) == 1 || !wordOrNumber.MatchString(strings.TrimRight(c.Args[1], ".,")))
+	})
 }
 
 func isComment(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "#") }
