@@ -150,18 +150,6 @@ func (m *Masker) LearnSourced(file, command string) {
 	use.learned = len(use.lines)
 }
 
-// LearnIfEvaluated is LearnSourced for a command that may come from `eval "$(…)"`, and reports whether it does. A trace does not
-// show that, but none of the user's scripts has its assignment.
-func (m *Masker) LearnIfEvaluated(command string) bool {
-	m.mu.Lock()
-	isEvaluated := m.unquoted.unread[evaluatedText] && envLine.MatchString(command) && !m.unquoted.isOfScript(command)
-	m.mu.Unlock()
-	if isEvaluated {
-		m.LearnSourced(evaluatedText, command)
-	}
-	return isEvaluated
-}
-
 // mayBePart reports whether a word may be a part of its value. In a sourced file, any word may be. A function and a script that runs
 // by itself are written for a shell, so there only a suspect word may be.
 func (m *Masker) mayBePart(w unassignedWord, l *unquotedLine) bool {

@@ -119,10 +119,10 @@ func (m *Masker) learnUnquotedValues(f file) {
 		}
 		assigns := strings.Contains(text, "=") && anyAssignment.MatchString(text)
 		if assigns {
-			if !use.hasOnlySettings {
-				m.unquoted.noteScriptAssignments(text)
-			}
 			text = strings.Clone(text) // it must not keep all of the file in memory
+			if !use.hasOnlySettings {
+				m.unquoted.scripts.note(text)
+			}
 			words := m.unassignedIn(text, use.hasOnlySettings)
 			m.unquoted.add(&unquotedLine{file: use, number: before + 1, text: text, words: words, isInFunction: isInFunction})
 		}

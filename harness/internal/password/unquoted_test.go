@@ -193,7 +193,8 @@ restore: line 2: quokka: command not found
 
 func TestAFileThatOnlyACommandSourcesShowsNoPartOfAValue(t *testing.T) {
 	for _, load := range []string{
-		". ./secrets && true", ". secrets 2>&1", `. "secrets"`, ". secrets --quiet", `. secrets "$1"`, ". secrets \\\n|| true", "sh -c '. secrets'",
+		". ./secrets && true", ". secrets 2>&1", `. "secrets"`, ". secrets --quiet", ". secrets prod\ntrue", `. secrets "$1"`, ". secrets \\\n|| true", "sh -c '. secrets'",
+		`run() { sh -c "$1"; }; run '. secrets; true'`,
 	} {
 		command := "PATH=$PATH:.; " + load + "; ls /srv/backups/none || true"
 		for _, shell := range []string{"bash", "sh"} {
@@ -221,11 +222,12 @@ func TestEachSyntaxErrorInAnsiblesResultIsMaskedByItself(t *testing.T) {
 
 func TestOnlyAnAssignmentThatNoScriptHasIsEvaluated(t *testing.T) {
 	m := new(Masker)
-	m.LearnScript("eval \"$(cat decrypted)\"\nif ! API=3 fetchsnap nightly.db; then exit; fi\nW=default # or W=<value>\n", nil)
+	m.LearnScript("eval \"$(cat decrypted)\"\necho \"rev=$r\"; if ! API=3 fetchsnap nightly.db; then exit; fi\nW=default # or W=<value>\n", nil)
 	m.LearnFile(".env.example", "W=x\n")
 	for command, want := range map[string]bool{
 		"API=3 fetchsnap nightly.db": false, "W=marble": true, `W='$2b$marble'`: true,
 		`W="$2b$marble"`: true, "W=default Z=marble": true,
+		`W="mar(ble"`: true, "W='mar\nble'": true, `W=\$marble`: true, "W=(marble)": true,
 		"W=default": false, `W="$x"`: false,
 		"ls": false,
 	} {

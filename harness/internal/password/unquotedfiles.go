@@ -22,10 +22,6 @@ var (
 	evaluatesText = lazyregexp.New(`\b(?:eval|export) +"?(?:\$\(|` + "`" + `|\$\{?\w+\}?"?(?:$|[\s;]))`)
 	// evaluatesKnownText matches such a line whose command prints none of the user's values.
 	evaluatesKnownText = lazyregexp.New(`\$\((?:firedrill env|ssh-agent)\b`)
-	// assignmentWord captures NAME=, and matches its value up to a blank or an operator. A trace has that text as it is written.
-	assignmentWord = lazyregexp.New(`(\w+=)(?:"[^"\n(]*"|'[^'\n]*'|[^\s;&|()<>"'\\\x60])*`)
-	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.
-	withoutLiterals = lazyregexp.New(`^(?:\w+= )*\w+="(?:\$(?:\w+|\([^)]*\))(?: \$(?:\w+|\([^)]*\)))*)?"$`)
 	// descriptor matches the base name of /dev/fd/63, which is what `. <(COMMAND)` reads.
 	descriptor = lazyregexp.New(`^\d+$`)
 )
@@ -60,13 +56,13 @@ func (use *fileUse) mayBeSourced() bool { return use.isSource() || !use.isScript
 
 // unquotedFiles knows which of the user's files may be sourced, and has their assignments.
 type unquotedFiles struct {
-	files             map[string]*fileUse
-	unread            map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
-	linesByWord       map[string][]*unquotedLine
-	code              allowlist.List // the words that the files have outside of values
-	scriptAssignments map[string]bool
-	hasSource         bool
-	runbooks          []string // their texts
+	files       map[string]*fileUse
+	unread      map[string]bool // the sources that are not among the user's files; they may be decrypted on a host
+	linesByWord map[string][]*unquotedLine
+	code        allowlist.List // the words that the files have outside of values
+	scripts     scriptAssignments
+	hasSource   bool
+	runbooks    []string // their texts
 }
 
 func (u *unquotedFiles) use(name string) *fileUse {
@@ -111,28 +107,9 @@ func (u *unquotedFiles) noteRunbook(text string) {
 	if !strings.Contains(text, "\x00") {
 		u.runbooks = append(u.runbooks, text)
 		u.code.Add(text)
-		u.noteScriptAssignments(text)
+		u.scripts.note(text)
 		u.noteSourceCommands(text)
 	}
-}
-
-// noteScriptAssignments notes how the assignments begin in a text that is not only settings.
-func (u *unquotedFiles) noteScriptAssignments(text string) {
-	if u.scriptAssignments == nil {
-		u.scriptAssignments = map[string]bool{}
-	}
-	for _, word := range assignmentWord.FindAllStringSubmatch(strings.Clone(text), -1) {
-		u.scriptAssignments[word[0]] = true
-		u.scriptAssignments[word[1]] = true
-	}
-}
-
-// isOfScript reports whether a script has each assignment of a command.
-func (u *unquotedFiles) isOfScript(command string) bool {
-	hasOnlyNames := withoutLiterals.MatchString(command)
-	return !slices.ContainsFunc(assignmentWord.FindAllStringSubmatch(command, maxAssignments), func(word []string) bool {
-		return !u.scriptAssignments[word[0]] && (!hasOnlyNames || !u.scriptAssignments[word[1]])
-	})
 }
 
 // noteSourceCommands notes what the commands in a file source or evaluate.
@@ -170,7 +147,8 @@ func sourcesIn(line string) (names []string) {
 	for _, command := range sourceCommand.FindAllStringSubmatch(line, maxSourceCommands) {
 		name := command[1] + command[3] + command[4]
 		isBare := command[4] != "" && command[2] == "" && !strings.Contains(strings.TrimRight(name, "."), ".")
-		if !isBare || sourcesBareName(line, name) {
+		hasNextCommand := strings.Contains(line, command[0]+";") || strings.Contains(line, command[0]+" && ")
+		if !isBare || hasNextCommand || sourcesBareName(line, name) {
 			names = append(names, strings.Clone(name))
 		}
 	}
@@ -185,7 +163,7 @@ const maxSourceCommands = 20
 func sourcesBareName(line, name string) bool {
 	return name != "as" && name != "end" && slices.ContainsFunc(shellscan.Calls(strings.TrimRight(line, "\\\r")), func(c shellscan.Call) bool {
 		isSource := (c.Program == "." || c.Program == "source") && len(c.Args) > 0 && c.Args[0] == name
-		return isSource && (len(c.Args) == 1 || !wordOrNumber.MatchString(strings.TrimRight(c.Args[1], ".,")))
+		return isSource && (len(c.Args) == 1 || !allowlist.IsUsual(name) || !wordOrNumber.MatchString(strings.TrimRight(c.Args[1], ".,")))
 	})
 }
 

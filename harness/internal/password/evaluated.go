@@ -1,0 +1,62 @@
+package password
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+var (
+	nameAndEquals = lazyregexp.New(`\w+=`)
+	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace has that text as it is written.
+	assignmentWord = lazyregexp.New(`(?s)(\w+=)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
+	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.
+	withoutLiterals = lazyregexp.New(`^(?:\w+= )*\w+="(?:\$(?:\w+|\([^)]*\))(?: \$(?:\w+|\([^)]*\)))*)?"$`)
+)
+
+// Limits on the scriptAssignments. One that is not kept counts as evaluated, so its value is masked.
+const (
+	maxAssignmentText    = 500 // bytes
+	maxAssignmentsOfName = 200
+)
+
+// scriptAssignments has, for each NAME= in the user's scripts, the texts that begin with it.
+type scriptAssignments map[string][]string
+
+func (s *scriptAssignments) note(script string) {
+	if *s == nil {
+		*s = scriptAssignments{}
+	}
+	for _, at := range nameAndEquals.FindAllStringIndex(script, -1) {
+		name := script[at[0]:at[1]]
+		text := script[at[0]:min(len(script), at[0]+maxAssignmentText)]
+		if known := (*s)[name]; len(known) < maxAssignmentsOfName && !slices.Contains(known, text) {
+			(*s)[name] = append(known, text)
+		}
+	}
+}
+
+// hasAllOf reports whether the scripts have each assignment of a command.
+func (s *scriptAssignments) hasAllOf(command string) bool {
+	hasOnlyNames := withoutLiterals.MatchString(command)
+	for _, word := range assignmentWord.FindAllStringSubmatch(command, maxAssignments) {
+		isThis := func(text string) bool { return hasOnlyNames || strings.HasPrefix(text, word[0]) }
+		if !slices.ContainsFunc((*s)[word[1]], isThis) {
+			return false
+		}
+	}
+	return true
+}
+
+// LearnIfEvaluated is LearnSourced for a command that may come from `eval "$(…)"`, and reports whether it does. A trace does not
+// show that, but none of the user's scripts has its assignment.
+func (m *Masker) LearnIfEvaluated(command string) bool {
+	m.mu.Lock()
+	isEvaluated := m.unquoted.unread[evaluatedText] && envLine.MatchString(command) && !m.unquoted.scripts.hasAllOf(command)
+	m.mu.Unlock()
+	if isEvaluated {
+		m.LearnSourced(evaluatedText, command)
+	}
+	return isEvaluated
+}
