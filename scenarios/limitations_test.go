@@ -68,6 +68,7 @@ UNQUOTED=xy-$marble
 [ -n "$BACKUP_KEY" ] || exit
 sleep 0.1
 -- restore.sh --
+set +u
 . "$(dirname "$0")/.env"
 (cat "$(dirname "$0")/.env"; echo true) | sh -x
 (echo "PS4='\$LINENO: '"; cat "$(dirname "$0")/.env") | bash -x
