@@ -9,7 +9,8 @@ import (
 
 var (
 	nameAndEquals = lazyregexp.New(`\w+=`)
-	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace has that text as it is written.
+	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace usually has that text
+	// unchanged, but bash reformats an array.
 	assignmentWord = lazyregexp.New(`(?s)(\w+=)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
 	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.
 	withoutLiterals = lazyregexp.New(`^(?:\w+= )*\w+="(?:\$(?:\w+|\([^)]*\))(?: \$(?:\w+|\([^)]*\)))*)?"$`)

@@ -139,7 +139,7 @@ func (m *Masker) textAfter(filter *echoFilter, text string) string {
 		}
 		m.learnFromError(line)
 	}
-	return m.replace(filter.apply(m, m.replaceSpans(text, nil))) // the filter could mask only a part of a known password
+	return m.replace(filter.apply(m, m.replaceSpans(text, nil))) // known passwords first, or the filter could split one
 }
 
 // Again masks a text whose parts have been masked before, because a password may have been recognised since. Unlike Text, it

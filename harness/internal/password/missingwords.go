@@ -71,7 +71,7 @@ func (m *Masker) learnFromErrorLine(line string) {
 	}
 	for i, word := range missingWord.FindAllStringSubmatch(line, maxWords) {
 		if m.learnMissing(word[1], m.lastError) && i > 0 {
-			m.remember(secret{text: word[0]}) // it is joined to the error before it, so it is no word of its own
+			m.remember(secret{text: word[0]}) // the previous error runs into this word, so a search for the whole word would miss it
 		}
 	}
 }
@@ -89,7 +89,7 @@ func (m *Masker) learnMissing(name string, at location.Frame) (isPart bool) {
 	return isPart
 }
 
-// learnValuesWith masks the words of each value of which a word may be a part, and reports whether there is one.
+// learnValuesWith finds the values that may contain a word, and masks their other words. It reports whether it found any.
 func (m *Masker) learnValuesWith(word string) (isPart bool) {
 	for _, l := range m.unquoted.linesByWord[word] {
 		if !slices.ContainsFunc(l.words, func(w unassignedWord) bool { return w.text == word && m.mayBePart(w, l) }) {
@@ -100,7 +100,7 @@ func (m *Masker) learnValuesWith(word string) (isPart bool) {
 			isArgument := strings.HasPrefix(w.text, "-") || strings.Contains(w.text, "/")
 			switch {
 			case !m.mayBePart(w, l):
-			case w.text == word && w.isSuspect && path.IsAbs(word): // learnPart takes it for a path that a check needs
+			case w.text == word && w.isSuspect && path.IsAbs(word): // learnPart would skip it, because checks read paths
 				m.remember(secret{text: word})
 			case !w.isVariable && !isArgument:
 				m.learnUncommonPart(w.text)
@@ -125,7 +125,7 @@ func (m *Masker) isOfValueAt(name, file string, number int) bool {
 		}
 	}
 
-	// bash reports an error in eval for the script, and a computed path may lead to any file.
+	// bash attributes an error in eval to the calling script, and a computed path may lead to any file.
 	isOfCommand := shellscan.IsShell(strings.TrimPrefix(file, "-")) && m.vocabulary.WasAdded(name) // as in ssh and sh -c
 	mayBeUnread := m.unquoted.unread[evaluatedText] || (m.unquoted.unread[computedSource] && !use.isScript)
 	return (isSource || (mayBeUnread && !isOfCommand)) && m.unquoted.isForeign(name)

@@ -16,7 +16,7 @@ var (
 	onlyKeywords = lazyregexp.New(`^[\s#]*(?:(?:export|declare|readonly)[\w -]* ["']?)?$`)
 	// endsLikePrompt matches a text that ends with a symbol. It excludes a list, and the columns of Ansible's recap.
 	endsLikePrompt = lazyregexp.New(`(?:^|[^ ]|[^ ] )[^\w\s,"] ?(?:(?:export|declare|readonly|local)[\w -]* '?)?$`)
-	// assignsDefault matches the echo of `: "${NAME:=VALUE}"`. A bracket or a quote that is open is no prompt.
+	// assignsDefault matches the echo of `: "${NAME:=VALUE}"`. The prompt must not have a quote or an unclosed bracket.
 	assignsDefault = lazyregexp.New(`^(?:\[[^\]]*\] ?|(?:[^"\[]|\[[^\]]*\])*?(?:[^\w\s"\[] |\] |[>#$]))?: `)
 	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
 	assignsText = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)

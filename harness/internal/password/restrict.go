@@ -81,7 +81,7 @@ func (m *Masker) keepProgram(command string) string {
 	return m.keepOwnWords(command)
 }
 
-// keepOwnWords masks each text between blanks that has a word which does not come from the user's commands.
+// keepOwnWords masks each blank-separated field, unless all of its words come from the user's commands.
 func (m *Masker) keepOwnWords(text string) string {
 	text = allowlist.Replace(m.replaceSpans(text, nil), mask, func(word string) bool {
 		return letter.MatchString(word) && !m.vocabulary.WasAdded(word)

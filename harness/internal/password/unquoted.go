@@ -93,7 +93,7 @@ func codeIn(line string) string {
 	return strings.Join(code, "\n")
 }
 
-// maxSettingsFile is the size in bytes above which a file that is no script is taken for data, whose words are no code.
+// maxSettingsFile is a size in bytes. A larger file is treated as data unless it is a shell script.
 const maxSettingsFile = 64 << 10
 
 // learnUnquotedValues notes the assignments of a file. It masks at once the words that are surely a part of a password.
@@ -154,7 +154,7 @@ func (m *Masker) unassignedIn(line string, inSettings bool) (words []unassignedW
 	return words
 }
 
-// unassignedWords returns those of one value.
+// unassignedWords returns the unassigned words in one value.
 func (m *Masker) unassignedWords(name, value string, inSettings bool) (words []unassignedWord) {
 	if strings.HasPrefix(value, "(") { // an array
 		return nil

@@ -17,8 +17,8 @@ import (
 // usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
 var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 
-// hideValues removes the values from an assignment in a sourced file or an evaluated text. Such a file often has secrets that no rule would recognise,
-// and that the recovery never uses.
+// hideValues removes the values from an assignment in a sourced file or an evaluated text. These often have secrets that no rule
+// would recognise, and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
 	t.hidden = hiddenEcho{}
 	passwords := t.secrets.passwords
