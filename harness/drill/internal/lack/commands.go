@@ -18,8 +18,19 @@ func IsNamedIn(s harness.Sighting, text string) bool {
 	return hasName(text, path.Base(s.Missing.Name)) || (s.Program != "" && hasName(text, path.Base(s.Program)))
 }
 
-// hasName reports whether a text has a name, also as the default of a variable. A part of a longer name does not count.
+// maskedName is what the evidence has instead of a name that may be a password, or a part of one.
+const maskedName = "***"
+
+// maskedLogin matches the flag by which etcdctl or curl gets a password.
+var maskedLogin = lazyregexp.New(`\s(?:(?:--user[= ]|-u ?)\S+:|--password[= ])["']?\*\*\*`)
+
+// hasName reports whether a text has a name, also as the default of a variable. A part of a longer name does not count. A masked
+// name may be any masked word but that of a maskedLogin, so in doubt the runbook is not blamed.
 func hasName(text, name string) bool {
+	if name == maskedName {
+		text = maskedLogin.ReplaceAllString(text, "")
+	}
+
 	inName := func(r rune) bool {
 		isAlphanumeric := unicode.IsLetter(r) || unicode.IsDigit(r)
 		return isAlphanumeric || r == '_' || r == '-'

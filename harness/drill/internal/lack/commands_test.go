@@ -66,6 +66,24 @@ func TestALackExplainsAScriptUnlessALaterErrorFollows(t *testing.T) {
 	}
 }
 
+func TestAMaskedProgramDoesNotExplainTheFailureOfALogin(t *testing.T) {
+	const mistake = "Error: unknown command"
+	for _, c := range []struct {
+		command, output string
+		want            bool
+	}{
+		{"etcdctl --user root:*** snapshot", mistake, false},
+		{"etcdctl --user=root --password '***' snapshot", mistake, false},
+		{"*** hello || true; test -f a.db", "bash: line 1: ***: command not found", false},
+		{"*** --user root:*** get", mistake, true},
+		{"./fetch", "Error: *** is required", true},
+	} {
+		if got := Explains(missing(harness.LacksProgram, "***"), c.command, c.output); got != c.want {
+			t.Errorf("%s: got %t, want %t", c.command, got, c.want)
+		}
+	}
+}
+
 func TestAScriptsOwnMessageDoesNotDecideWhyItFailed(t *testing.T) {
 	for script, want := range map[string]bool{
 		"ssh m1 'sendmail a; test -d b || FAIL'":             false,

@@ -146,6 +146,9 @@ func Describe(l harness.Lack) string {
 	case harness.LacksVariable, harness.LacksImage, harness.LacksContainer:
 		return "the " + string(l.Kind) + " " + l.Name
 	default:
+		if l.Kind == harness.LacksProgram && l.Name == maskedName {
+			return "the program " + l.Name + " (if that is a part of an unquoted value, put the value in single quotes)"
+		}
 		if IsInContainer(l.Name) {
 			return l.Name + " (only --kubernetes runs real containers)"
 		}
