@@ -12,6 +12,8 @@ var (
 	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace usually has that text
 	// unchanged, but bash reformats an array.
 	assignmentWord = lazyregexp.New(`(?s)(\w+=)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
+	// endOfWord matches what follows an assignmentWord in a script. A quote may end the code of `sh -c` or of a trap.
+	endOfWord = lazyregexp.New("^(?:$|[\\s;&|()<>\"'`])")
 	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.
 	withoutLiterals = lazyregexp.New(`^(?:\w+= )*\w+="(?:\$(?:\w+|\([^)]*\))(?: \$(?:\w+|\([^)]*\)))*)?"$`)
 )
@@ -42,7 +44,10 @@ func (s *scriptAssignments) note(script string) {
 func (s *scriptAssignments) hasAllOf(command string) bool {
 	hasOnlyNames := withoutLiterals.MatchString(command)
 	for _, word := range assignmentWord.FindAllStringSubmatch(command, maxAssignments) {
-		isThis := func(text string) bool { return hasOnlyNames || strings.HasPrefix(text, word[0]) }
+		isThis := func(text string) bool {
+			rest, begins := strings.CutPrefix(text, word[0])
+			return hasOnlyNames || (begins && endOfWord.MatchString(rest))
+		}
 		if !slices.ContainsFunc((*s)[word[1]], isThis) {
 			return false
 		}

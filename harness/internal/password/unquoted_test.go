@@ -223,13 +223,14 @@ func TestEachSyntaxErrorInAnsiblesResultIsMaskedByItself(t *testing.T) {
 func TestOnlyAnAssignmentThatNoScriptHasIsEvaluated(t *testing.T) {
 	m := new(Masker)
 	m.LearnScript("eval \"$(cat decrypted)\"\necho \"rev=$r\"; if ! API=3 fetchsnap nightly.db; then exit; fi\nW=default # or W=<value>\n", nil)
+	m.LearnScript("DAY=$(date +%F)\n", nil)
 	m.LearnFile(".env.example", "W=x\n")
 	for command, want := range map[string]bool{
 		"API=3 fetchsnap nightly.db": false, "W=marble": true, `W='$2b$marble'`: true,
 		`W="$2b$marble"`: true, "W=default Z=marble": true,
-		`W="mar(ble"`: true, "W='mar\nble'": true, `W=\$marble`: true, "W=(marble)": true,
+		`W="mar(ble"`: true, "W='mar\nble'": true, `W=\$marble`: true, "W=(marble)": true, "W=def": true,
 		"W=default": false, `W="$x"`: false,
-		"ls": false,
+		"ls": false, "DAY=$(date +%F)": false,
 	} {
 		if got := m.LearnIfEvaluated(command); got != want {
 			t.Errorf("%s: got %t, want %t", command, got, want)
