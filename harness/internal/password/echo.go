@@ -42,7 +42,7 @@ type echoFilter struct {
 
 // apply masks the next lines of a text.
 func (f *echoFilter) apply(m *Masker, text string) string {
-	mayHaveValue := strings.ContainsAny(text, "+=`:") || m.mayTrace || len(m.prompts) > 0
+	mayHaveValue := strings.ContainsAny(text, "+=`:") || m.mayTrace || len(m.prompts) > 0 || m.unquoted.hasUnreadSource()
 	if !mayHaveValue && !f.isRestricted && !f.afterSetting {
 		return text
 	}

@@ -12,10 +12,16 @@ var (
 	// URL's query, a label, a string or the end of base64.
 	firstAssigned = lazyregexp.New(`^((?:[^="]*?(?:[^\w"'./?&{(,=-]|\w-|(?:export|declare|local)[\w -]* ["']))??)` +
 		`(\w+)(?:\[[^=]*\])?\+?=(?:[^=]|$)`)
+	// leadingTag matches a prefix such as [pid=7], whose equals sign may come before that of an assignment.
+	leadingTag = lazyregexp.New(`^[\[(]+[^\])]*[\])]`)
 	// onlyKeywords matches what precedes a name in a listing of variables.
 	onlyKeywords = lazyregexp.New(`^[\s#]*(?:(?:export|declare|readonly)[\w -]* ["']?)?$`)
 	// endsLikePrompt matches a text that ends with a symbol. It excludes a list, and the columns of Ansible's recap.
 	endsLikePrompt = lazyregexp.New(`(?:^|[^ ]|[^ ] )[^\w\s,"] ?(?:(?:export|declare|readonly|local)[\w -]* '?)?$`)
+	// unknownPrompt matches a text that ends like a prompt, and unlike a <placeholder> or the prefix of a log.
+	unknownPrompt = lazyregexp.New(`^(?:=+>+|%+|(?:[^\s="<]+ ){0,2}?[^\s="<]*(?:[>»]|\$ |[^\s="<]# )|[^="<]*?[^-="<]>+) *`)
+	// clearlyHasValues is like hasValues, but does not match a message such as "test the backup" or "[ OK ]".
+	clearlyHasValues = lazyregexp.New(`^(?:` + beforeValue + `|: |'\[' |\[\[ |(?:\[|test) (?:! )?(?:-[nz] |\S+ !?= ))`)
 	// assignsDefault matches the echo of `: "${NAME:=VALUE}"`. The prompt must not have a quote or an unclosed bracket.
 	assignsDefault = lazyregexp.New(`^(?:\[[^\]]*\] ?|(?:[^"\[]|\[[^\]]*\])*?(?:[^\w\s"\[] |\] |[>#$]))?: `)
 	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
@@ -36,19 +42,53 @@ func (m *Masker) maskPrintedValue(line string) (masked string, hasValue bool) {
 	if m.beginsLongWord(line) {
 		return m.restrict(line), true
 	}
-	if at := firstAssigned.FindStringSubmatchIndex(line); at != nil && m.isPrintedValue(line[:at[3]], line[at[4]:at[5]]) {
-		name, value, _ := strings.Cut(line[at[4]:], "=")
-		if value == "" {
-			return line, true
-		}
-		return line[:at[4]] + name + "=" + mask, true
+	if visible := m.afterUnknownPrompt(line); visible != "" {
+		return strings.ReplaceAll(visible, "'", "") + mask, true
+	}
+	masked, hasValue = m.maskAssignment(line, 0)
+	if tag := leadingTag.FindString(line); !hasValue && strings.Contains(tag, "=") {
+		masked, hasValue = m.maskAssignment(line, len(tag))
 	}
 
+	// The end of a default in base64 looks like NAME=, so this also applies to an assignment.
 	mayBeDefault := m.mayTrace && m.unquoted.hasUnreadSource() && assignsDefault.MatchString(line) && !hasSystemError(line)
-	if mayBeDefault || (m.mayTrace && assignsText.MatchString(line)) {
-		return m.restrict(line), true
+	if mayBeDefault || (!hasValue && m.mayTrace && assignsText.MatchString(line)) {
+		return m.restrict(masked), true
 	}
-	return line, false
+	return masked, hasValue
+}
+
+// maskAssignment masks a line after the first NAME= from an offset, and reports whether that may be a printed value.
+func (m *Masker) maskAssignment(line string, from int) (masked string, hasValue bool) {
+	at := firstAssigned.FindStringSubmatchIndex(line[from:])
+	if at == nil {
+		return line, false
+	}
+	prefix := line[:from+at[4]]
+	if !m.isPrintedValue(prefix, line[from+at[4]:from+at[5]]) {
+		return line, false
+	}
+
+	name, value, _ := strings.Cut(line[len(prefix):], "=")
+	if value == "" {
+		return line, true
+	}
+	return prefix + name + "=" + mask, true
+}
+
+// afterUnknownPrompt returns a line up to its first value if it looks like a trace, and otherwise "". A file that has not been read
+// may set PS4, and turn on `set -x`.
+func (m *Masker) afterUnknownPrompt(line string) (visible string) {
+	if !m.unquoted.hasUnreadSource() {
+		return ""
+	}
+	prompt := unknownPrompt.FindString(line)
+	command := line[len(prompt):]
+	isError := errorOrFlag.MatchString(prompt) || (strings.HasPrefix(command, ": ") && hasSystemError(command))
+	if prompt == "" || isError || !clearlyHasValues.MatchString(command) {
+		return ""
+	}
+	return prompt + hasValues.FindString(command)
 }
 
 // isPrintedValue reports whether NAME= after a prefix may be the assignment of a sourced file.

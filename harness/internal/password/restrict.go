@@ -31,7 +31,9 @@ var (
 // Any other line keeps only the words that the user's commands have anyway.
 func (m *Masker) restrict(line string) string {
 	switch {
-	case hasSystemError(line), etcdEntry.MatchString(line):
+	case m.settings.errorLines.occurIn(line):
+		return m.keepOwnWords(line)
+	case keepsPaths(line):
 		return m.keepVocabulary(line)
 	case namesProblem(quotedKey.ReplaceAllString(line, "")), strings.Contains(line, ".service"): // systemd reports each start and stop
 		return m.keepCommonWords(line)
@@ -41,6 +43,8 @@ func (m *Masker) restrict(line string) string {
 	}
 	return m.keepOwnWords(line)
 }
+
+func keepsPaths(line string) bool { return hasSystemError(line) || etcdEntry.MatchString(line) }
 
 func hasSystemError(text string) bool {
 	return allowlist.HasSystemError(text) || strings.Contains(text, " not found")

@@ -38,6 +38,8 @@ type fileSettings struct {
 	computed  map[string]bool // those with a value that the files do not show
 	variables map[string]bool // their values have words
 	words     map[string]bool // of all values, except for the usual words of messages
+
+	errorLines errorLines
 }
 
 // learnSettings notes the assignments in a file.
@@ -52,6 +54,7 @@ func (m *Masker) learnSettings(text string) {
 			m.keepNamesOf(line)
 			m.settings.noteAssigned(line)
 			m.settings.add(line)
+			m.settings.errorLines.note(line)
 		}
 		text = strings.TrimPrefix(text[len(line):], "\n")
 	}

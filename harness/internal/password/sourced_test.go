@@ -301,7 +301,7 @@ func TestAComputedValueNeedsNoKnownPrompt(t *testing.T) {
 			". ./prompt; set -x; . ./settings", ". ./prompt; set -x; . ./default", ". ./prompt; . ./tracing; . ./settings",
 			"set -a; . ./settings; env",
 		} {
-			for _, prompt := range []string{"trace> ", "", ">", "[$$]", "$0: "} {
+			for _, prompt := range []string{"trace> ", "", ">", "[$$]", "$0: ", "[pid=$$] ", "(at 1 pid=$$) "} {
 				script := start + "\n: $GADGET\nls /srv/backups/none || true\n"
 				output := outputOfJob(t, shell, map[string]string{
 					"job": script, "prompt": "PS4='" + prompt + "'\n", "tracing": "set -x\n", "settings": settings,
@@ -315,6 +315,54 @@ func TestAComputedValueNeedsNoKnownPrompt(t *testing.T) {
 					}
 					wantOnlyTheError(t, m, output, fmt.Sprint(shell, ", ", start, ", ", prompt))
 				}
+			}
+		}
+	}
+}
+
+func TestAnUnreadFileMayTraceItsOwnValues(t *testing.T) {
+	const script = ". ./settings\nls /srv/backups/none || echo using bucket=none\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for _, prompt := range []string{"trace> ", ">", "[$$] >> ", "job# ", "» ", "==> ", "$ ", "root@m1:~# ", "% ", "$(date) > ", "$(date)> "} {
+			for _, setting := range []string{
+				"bucket=marble", "export Bucket=marble", "config='[default]\nmarble'", ": ${bucket:=marble}", "[ -n marble ]",
+				"[ ! -z marble ]", "[ marble != none ]",
+			} {
+				settings := "PS4='" + prompt + "'\nset -x\n" + setting + "\n"
+				m := new(Masker)
+				m.LearnScript(script, nil)
+				wantOnlyTheError(t, m, outputOfJob(t, shell, map[string]string{"job": script, "settings": settings}), shell+", "+settings)
+			}
+		}
+	}
+}
+
+func TestADefaultInBase64IsNotTakenForAName(t *testing.T) {
+	const script = ". ./prompt; set -x; . ./settings\nls /srv/backups/none || true\n"
+	for _, shell := range []string{"bash", "sh"} {
+		for _, prompt := range []string{"", "$0: ", "[$$] ", "(pid=$$) "} {
+			output := outputOfJob(t, shell, map[string]string{
+				"job": script, "prompt": "PS4='" + prompt + "'\n", "settings": ": ${SEAL:=q8ZkT3vXw1marble0=}\n",
+			})
+			m := new(Masker)
+			m.LearnScript(script, nil)
+			wantOnlyTheError(t, m, output, shell+", "+prompt)
+		}
+	}
+}
+
+func TestAKnownLineOfAValueIsMaskedEvenIfItReadsLikeAnError(t *testing.T) {
+	const script = "set -x\n. ./settings\n[ -n \"$A\" ]\nls /srv/backups/none || true\n"
+	const settings = "A='one\n/srv/marble/x: No such file or directory\nerror: the key is 417'; export A # a note\n"
+	for _, shell := range []string{"bash", "sh"} {
+		output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings})
+		m := new(Masker)
+		m.LearnScript(script, nil)
+		m.LearnFile("settings", settings)
+		for _, printed := range []string{output, strings.ReplaceAll(output, "\n", "\nm1: ")} {
+			wantOnlyTheError(t, m, printed, shell)
+			if got := m.Output(printed); strings.Contains(got, "417") {
+				t.Errorf("%s: got\n%s\nwant no value", shell, got)
 			}
 		}
 	}
@@ -416,6 +464,24 @@ member 8e9e05c52164694d has already been bootstrapped`
 	}
 }
 
+func TestAnErrorAfterAValueStaysWhateverItsFormIs(t *testing.T) {
+	m := new(Masker)
+	m.LearnScript("UNITS=(\n  etcd.service\n)\nIGNORE=(\n  'command not found'\n)\nssh m1 ls /mnt/backup\n", nil)
+	m.LearnFile(".env", "NOTE='etcd backup\nBackups must be kept for 7 days\ncontext deadline exceeded'\n")
+	for _, message := range []string{
+		"/mnt/backup is not a mountpoint",
+		"Connection to m1 closed by remote host.",
+		"Job for etcd.service failed",
+		"ls: command not found",
+		"sh: 7: jq: not found",
+		"Error: context deadline exceeded",
+	} {
+		if got, want := m.Output("+ B=one\n"+message), "+ B=***\n"+message; got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestFilesAndUnitsStayInAnErrorAfterAValue(t *testing.T) {
 	for _, message := range []string{
 		"cp: cannot stat '/srv/backups/etcd-20270104T120000Z.tar.gz': No such file or directory",
@@ -454,7 +520,17 @@ m1                         : ok=2    changed=1
 Backup file : /b/s.db
 ActiveState=activating
     - --data-dir=/var/lib/quokka
-uid=0(root) gid=0(root)
+uid=1000(deploy) gid=1000(deploy)
+subject=CN = quokka
+Error: stat /backups/<snapshot>: no such file or directory
+Error: m1 -> status=quokka
+50%: copying quokka
+ok: [m1] => changed=false
+mount: //nas/backup$: No such file or directory
+>>> test connection to m1
+--> [ 1/5 ] stop etcd
+time="2027-01-05T10:00:00Z" level=info msg="uploading to quokka"
+Main process exited, code=exited, status=200/CHDIR
 ETCD_QUOTA_BACKEND_BYTES=8589934592
 Error: --initial-cluster must include infra0=https://10.0.0.1:2380
 `
@@ -468,6 +544,7 @@ m1: LOAD=0.5
 		`ssh m1 true | jq -c '.[] | . as $m | if .a then .a else . end' || printf "source missing\n"`:                     always + ifAllIsRead + "quokka",
 		"set -x; . /etc/os-release; . ./.env": always + ifAllIsRead + "quokka",
 		`set -x; . "$CONFIG"`:                 always + "quokka",
+		`. "$CONFIG"`:                         "[WARNING]: No inventory was parsed\nSerial#: 12\n[INFO] : starting\n8e9e05c5: name=quokka\n" + always + "quokka",
 	} {
 		m := new(Masker)
 		m.LearnScript(script, nil)
