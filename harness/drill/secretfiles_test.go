@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 func TestFilesAreSearchedForSecrets(t *testing.T) {
@@ -34,6 +36,15 @@ func TestFilesAreSearchedForSecrets(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestADryRunNamesNoPartOfAValueAsAMissingProgram(t *testing.T) {
+	masker := new(password.Masker)
+	masker.LearnFile(".env", "WIDGET=one marble\n")
+	learnMissingPrograms(masker, []reports.PlanWarning{{Kind: "program", Items: []reports.PlanItem{{Name: "marble"}, {Name: "quokka"}}}})
+	if got, want := masker.Known("marble and quokka"), "*** and quokka"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -23,6 +23,21 @@ func TestARunbooksTraceHasNoAssignedValue(t *testing.T) {
 	}
 }
 
+func TestAJobsTraceHasNoPartOfASourcedValue(t *testing.T) {
+	const place = "/run/settings:1, called from job.sh:2"
+	r := &Recorder{}
+	r.SetBackupJob(harness.BackupJobRecord{Trace: &harness.JobTrace{
+		Commands: []harness.TracedCommand{{Place: "job.sh:2", Text: ". $SETTINGS"}, {Place: place, Text: "WIDGET=one-$marble9Kq"}},
+		Line:     harness.TracedCommand{Place: place, Text: "WIDGET=one-$marble9Kq"},
+	}})
+	r.Finish(nil, harness.MachineRecord{}, nil)
+
+	stored, err := json.Marshal(r.Evidence())
+	if err != nil || strings.Contains(string(stored), "marble") || !strings.Contains(string(stored), "WIDGET=") {
+		t.Errorf("got %s and the error %v, want the name without its value", stored, err)
+	}
+}
+
 func TestTracesAreBounded(t *testing.T) {
 	long := strings.Repeat("x", maxTracedCommand+1)
 	if strings.Contains(evidenceWithTraces(t, long), long) {
