@@ -28,8 +28,8 @@ var (
 	assignsText = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
 	// listCommand matches a command that prints all variables.
 	listCommand = lazyregexp.New(`(?m)(?:^|[;&|("'])[ \t]*(?:env|printenv|export -p|declare -p)[ \t]*(?:$|[|;>)"'])`)
-	// programSetting matches the name of a property of systemd, and of a setting of etcd.
-	programSetting = lazyregexp.New(`^(?:[A-Z]+[a-z][A-Za-z]*|ETCD_\w+)$`)
+	// systemdProperty matches a name such as ActiveState.
+	systemdProperty = lazyregexp.New(`^[A-Z]+[a-z][A-Za-z]*$`)
 	// errorOrFlag matches the start of an error message, and a text that ends within a flag.
 	errorOrFlag = lazyregexp.New(`(?i)^\W*(?:error|fatal|failed)\b|(?:^|\s)--?\w\S*$`)
 )
@@ -100,8 +100,15 @@ func (m *Masker) isPrintedValue(prefix, name string) bool {
 	}
 
 	// This is a listing as by `env`, or `set -x` without a prompt. maskSettings knows the literal values.
-	mayBeSourced := (hasUnread || (m.listsVariables && m.unquoted.hasSource)) && !programSetting.MatchString(name)
+	mayBeSourced := (hasUnread || (m.listsVariables && m.unquoted.hasSource)) && !isProgramSetting(name)
 	return (m.settings.computed[name] || mayBeSourced) && !m.isOrdinaryKey(name)
+}
+
+// isProgramSetting reports whether a name is like a property of systemd, or is like the variable for a flag of etcd. The usual
+// words include its common flags. A word without a dash is too likely to be the user's own, as in ETCD_BUCKET.
+func isProgramSetting(name string) bool {
+	flag, isOfEtcd := strings.CutPrefix(strings.ReplaceAll(name, "_", "-"), "ETCD-")
+	return systemdProperty.MatchString(name) || (isOfEtcd && strings.Contains(flag, "-") && allowlist.IsUsual(flag))
 }
 
 // isOrdinaryKey reports whether NAME= is a part of ordinary output: of a log, as in level=info, of etcd's settings, or of what the

@@ -384,6 +384,15 @@ func TestEnvShowsNoValueOfAFileWithAKnownName(t *testing.T) {
 	wantOnlyTheError(t, m, outputOfJob(t, "bash", map[string]string{"job": script, ".env": "GADGET=marble\n"}), "bash")
 }
 
+func TestEnvShowsNoValueWhoseNameIsOnlyLikeASettingOfEtcd(t *testing.T) {
+	const script = "set -a\n. ./settings\nenv | grep ETCD\nls /srv/backups/none || true\n"
+	for _, name := range []string{"ETCD_BACKUP_KEY", "ETCD_BUCKET"} {
+		m := new(Masker)
+		m.LearnScript(script, nil)
+		wantOnlyTheError(t, m, outputOfJob(t, "bash", map[string]string{"job": script, "settings": name + "=marble\n"}), name)
+	}
+}
+
 func TestSetXShowsNoLineOfADocument(t *testing.T) {
 	const value = "{\n  \"ip\": \"10.4.2.17\",\n  \"host\": \"orders.db.marble.internal\"\n}"
 	output := outputOfJob(t, "sh", map[string]string{"job": "set -x; . ./settings", "settings": "A=$(cat value)\n", "value": value})
