@@ -43,16 +43,18 @@ func (m *Masker) maskPrintedValue(line string) (masked string, hasValue bool) {
 		return m.restrict(line), true
 	}
 	if visible := m.afterUnknownPrompt(line); visible != "" {
-		return strings.ReplaceAll(visible, "'", "") + mask, true
+		masked = strings.ReplaceAll(visible, "'", "") + mask
+		hasValue = true
+	} else {
+		masked, hasValue = m.maskAssignment(line, 0)
 	}
-	masked, hasValue = m.maskAssignment(line, 0)
 	if tag := leadingTag.FindString(line); !hasValue && strings.Contains(tag, "=") {
 		masked, hasValue = m.maskAssignment(line, len(tag))
 	}
 
-	// The end of a default in base64 looks like NAME=, so this also applies to an assignment.
+	// A part of a default may look like a prompt, or like NAME= as the end of base64 does. So this applies to a masked line too.
 	mayBeDefault := m.mayTrace && m.unquoted.hasUnreadSource() && assignsDefault.MatchString(line) && !hasSystemError(line)
-	if mayBeDefault || (!hasValue && m.mayTrace && assignsText.MatchString(line)) {
+	if mayBeDefault || (m.mayTrace && assignsText.MatchString(line)) {
 		return m.restrict(masked), true
 	}
 	return masked, hasValue

@@ -337,16 +337,18 @@ func TestAnUnreadFileMayTraceItsOwnValues(t *testing.T) {
 	}
 }
 
-func TestADefaultInBase64IsNotTakenForAName(t *testing.T) {
+func TestNoPartOfADefaultIsTakenForANameOrAPrompt(t *testing.T) {
 	const script = ". ./prompt; set -x; . ./settings\nls /srv/backups/none || true\n"
 	for _, shell := range []string{"bash", "sh"} {
 		for _, prompt := range []string{"", "$0: ", "[$$] ", "(pid=$$) "} {
-			output := outputOfJob(t, shell, map[string]string{
-				"job": script, "prompt": "PS4='" + prompt + "'\n", "settings": ": ${SEAL:=q8ZkT3vXw1marble0=}\n",
-			})
-			m := new(Masker)
-			m.LearnScript(script, nil)
-			wantOnlyTheError(t, m, output, shell+", "+prompt)
+			for _, value := range []string{"q8ZkT3vXw1marble0=", "marble7>k3=z"} {
+				output := outputOfJob(t, shell, map[string]string{
+					"job": script, "prompt": "PS4='" + prompt + "'\n", "settings": `: "${SEAL:=` + value + `}"`,
+				})
+				m := new(Masker)
+				m.LearnScript(script, nil)
+				wantOnlyTheError(t, m, output, shell+", "+prompt+", "+value)
+			}
 		}
 	}
 }

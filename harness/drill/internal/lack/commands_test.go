@@ -84,6 +84,14 @@ func TestAMaskedProgramDoesNotExplainTheFailureOfALogin(t *testing.T) {
 	}
 }
 
+func TestAMaskedProgramIsDescribedWithAHint(t *testing.T) {
+	for kind, want := range map[harness.LackKind]bool{harness.LacksProgram: true, harness.LacksFile: false} {
+		if got := Describe(harness.Lack{Kind: kind, Name: maskedName}); strings.Contains(got, "single quotes") != want {
+			t.Errorf("%s: got %q, want a hint: %t", kind, got, want)
+		}
+	}
+}
+
 func TestAScriptsOwnMessageDoesNotDecideWhyItFailed(t *testing.T) {
 	for script, want := range map[string]bool{
 		"ssh m1 'sendmail a; test -d b || FAIL'":             false,

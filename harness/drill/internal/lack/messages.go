@@ -147,7 +147,7 @@ func Describe(l harness.Lack) string {
 		return "the " + string(l.Kind) + " " + l.Name
 	default:
 		if l.Kind == harness.LacksProgram && l.Name == maskedName {
-			return "the program " + l.Name + " (if that is a part of an unquoted value, put the value in single quotes)"
+			return "a program whose name is masked (the shell may have run a part of an unquoted password: put it in single quotes)"
 		}
 		if IsInContainer(l.Name) {
 			return l.Name + " (only --kubernetes runs real containers)"
