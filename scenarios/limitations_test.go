@@ -54,6 +54,7 @@ auth: none
 `
 	// sourcesSecrets has values that no rule recognises as secrets. The missing server makes the drill store its trace.
 	sourcesSecrets = `-- .env --
+SEAL=$(echo marble-seal | cat)
 BACKUP_KEY=marble-otter-canyon-ladle
 export DB_PASS_REPLICA=marble-RMbxp4Dox09UKN
 # OLD_KEY=marble-heron

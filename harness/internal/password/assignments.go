@@ -1,6 +1,7 @@
 package password
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -22,8 +23,9 @@ var (
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*` + beforeValue + `).+`)
 )
 
-// WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. The variables and
-// commands in a value stay, and so do local variables, and an assignment that applies to one known program. Each line keeps its number.
+// WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the
+// literal input of the commands in a value, and what they print with echo or printf. Variables and other arguments stay, and so do
+// local variables, and an assignment that applies to one known program. Each line keeps its number.
 func WithoutValues(script string) string {
 	script = commentedAssignment.ReplaceAllString(script, "${1}"+mask)
 	tree, err := shellscan.Parse("", script)
@@ -35,8 +37,11 @@ func WithoutValues(script string) string {
 	syntax.Walk(tree, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Stmt:
-			if call, ok := n.Cmd.(*syntax.CallExpr); ok && len(call.Args) > 0 && call.Args[0].Lit() == "read" {
+			switch program, args := programOf(n); {
+			case program == "read", program == "mapfile", program == "readarray":
 				values = append(values, inputsIn(n)...)
+			case program == "printf" && len(args) > 2 && args[0].Lit() == "-v":
+				values = append(values, literalsInWords(args[2:])...)
 			}
 		case *syntax.CallExpr:
 			if len(n.Assigns) > 0 && !callsKnownProgram(n) { // the shell takes the second word of an unquoted value for a program
@@ -67,6 +72,31 @@ func WithoutValues(script string) string {
 	return masked.String() + script[done:]
 }
 
+// SubstitutedWithoutValues is like WithoutValues, for a command that runs in the substitution of an assignment.
+func SubstitutedWithoutValues(command string) string {
+	const before, after = "value=$( ", "\n)"
+	masked, isParsed := strings.CutPrefix(WithoutValues(before+command+after), before)
+	if !isParsed { // a trace cuts a long command
+		program, _, _ := strings.Cut(command, " ")
+		return WithoutValues(program) + " " + mask
+	}
+	return strings.TrimSuffix(masked, after)
+}
+
+// programOf returns the base name of the program that a simple command runs, and its arguments.
+func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
+	call, ok := command.Cmd.(*syntax.CallExpr)
+	if !ok {
+		return "", nil
+	}
+	for i, word := range call.Args {
+		if name := path.Base(word.Lit()); name != "builtin" && name != "command" {
+			return name, call.Args[i+1:]
+		}
+	}
+	return "", nil
+}
+
 func callsKnownProgram(call *syntax.CallExpr) bool {
 	var argv []string
 	for _, word := range call.Args {
@@ -80,22 +110,38 @@ func isKnownProgram(argv []string) bool {
 	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), isKnown)
 }
 
-// inputsIn returns the literal text of the here-documents and here-strings in a command.
+// inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf.
 func inputsIn(command syntax.Node) (found []span) {
-	syntax.Walk(command, func(node syntax.Node) bool {
-		redirect, ok := node.(*syntax.Redirect)
-		switch {
-		case ok && redirect.Op == syntax.WordHdoc:
-			found = append(found, literalsIn(redirect.Word.Parts)...)
-		case ok && redirect.Hdoc != nil:
-			end := redirect.Hdoc.End() // after the delimiter
-			delimiterLine := int(end.Offset()-end.Col()) + 1
-			for _, s := range literalsIn(redirect.Hdoc.Parts) {
-				found = append(found, span{start: s.start, end: min(s.end, delimiterLine)})
+	for node := range syntax.Preorder(command) {
+		switch n := node.(type) {
+		case *syntax.Stmt:
+			program, args := programOf(n)
+			if (program == "echo" || program == "printf") && !slices.ContainsFunc(n.Redirs, isToStderr) {
+				found = append(found, literalsInWords(args)...)
 			}
+		case *syntax.Redirect:
+			found = append(found, documentIn(n)...)
 		}
-		return true
-	})
+	}
+	return found
+}
+
+func isToStderr(redirect *syntax.Redirect) bool {
+	return redirect.Op == syntax.DplOut && redirect.Word.Lit() == "2"
+}
+
+// documentIn returns the literal text of a here-document or a here-string.
+func documentIn(redirect *syntax.Redirect) (found []span) {
+	switch {
+	case redirect.Op == syntax.WordHdoc:
+		return literalsIn(redirect.Word.Parts)
+	case redirect.Hdoc != nil:
+		end := redirect.Hdoc.End() // after the delimiter
+		delimiterLine := int(end.Offset()-end.Col()) + 1
+		for _, s := range literalsIn(redirect.Hdoc.Parts) {
+			found = append(found, span{start: s.start, end: min(s.end, delimiterLine)})
+		}
+	}
 	return found
 }
 
@@ -121,6 +167,13 @@ func assignedLiterals(script string, assignments []*syntax.Assign) (found []span
 		default:
 			found = append(found, literalsIn(a.Value.Parts)...)
 		}
+	}
+	return found
+}
+
+func literalsInWords(words []*syntax.Word) (found []span) {
+	for _, word := range words {
+		found = append(found, literalsIn(word.Parts)...)
 	}
 	return found
 }

@@ -24,6 +24,14 @@ func TestWithoutValues(t *testing.T) {
 		"# C[prod]=one\nL[0]='was cut":              "# C[prod]=***\nL[0]=***",
 		`A=one word`:                                `A=*** word`,
 		`load() { export A=one; B=two; }`:           `load() { export A=***; B=***; }`,
+		`A=$(echo one | base64 -d)`:                 `A=$(echo *** | base64 -d)`,
+		"A=`/bin/echo -n 'one'`":                    "A=`/bin/echo *** '***'`",
+		`A="$(builtin printf "one$B")"`:             `A="$(builtin printf "***$B")"`,
+		`: "${A:=$(cat key || echo one)}"`:          `: "${A:=$(cat key || echo ***)}"`,
+		`A=$(cat key || echo no key >&2)`:           `A=$(cat key || echo no key >&2)`,
+		`read A < <(echo one); echo done`:           `read A < <(echo ***); echo done`,
+		`mapfile A <<<one`:                          `mapfile A <<<***`,
+		`printf -v A one; printf -v; printf two`:    `printf -v A ***; printf -v; printf two`,
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {

@@ -15,6 +15,8 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 // shellOptions matches a command that sets a shell's options, up to the letter of one.
 const shellOptions = `(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*`
 
+const defaultPrompt = `(?:^|[\s"])\++ `
+
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
 	// testsFile matches the test of one file, whose path stays visible.
@@ -26,7 +28,13 @@ var (
 
 	startsTrace   = lazyregexp.New(shellOptions + `[xv]|xtrace|-o verbose`)
 	startsVerbose = lazyregexp.New(shellOptions + `v|-o verbose`)
-	anyPrompt     = lazyregexp.New(`(?:^|[\s"])\++ `)
+	anyPrompt     = lazyregexp.New(defaultPrompt)
+
+	// tracesPrint matches the trace of echo or printf. It also matches a line with two prompts: dash writes the traces of a pipeline
+	// word by word and at the same time, so the rest of one may be on a later line.
+	tracesPrint = lazyregexp.New(defaultPrompt + `.*(?:echo|printf|\+ )`)
+	// mayTracePrint matches echo or printf after any prompt, but not in a string, in brackets, or in an error of its own.
+	mayTracePrint = lazyregexp.New(`^(?:[^"\[]|\[[^\]]*\])*(?:echo|printf)(?:[^:]|$)`)
 )
 
 // echoFilter masks the values that a shell echoes. That includes each assignment and each test under `set -x`, because the output
@@ -70,6 +78,10 @@ func (f *echoFilter) line(m *Masker, line string) string {
 	if !isEcho && f.isOutput {
 		masked, isEcho = m.maskPrintedValue(line)
 	}
+	if !f.isRestricted && f.mayPrintValue(m, masked) {
+		masked = m.restrict(masked)
+		isEcho = true
+	}
 
 	switch {
 	case !f.isRestricted:
@@ -79,6 +91,16 @@ func (f *echoFilter) line(m *Masker, line string) string {
 		return m.keepCommonWords(masked)
 	}
 	return m.restrict(masked)
+}
+
+// mayPrintValue reports whether a line may be the trace of the substitution in a sourced NAME=$(echo VALUE). A shell prints that
+// before the trace of the assignment.
+func (f *echoFilter) mayPrintValue(m *Masker, line string) bool {
+	if !m.unquoted.hasSource {
+		return false
+	}
+	hasOtherPrompt := len(m.prompts) > 0 || (m.unquoted.hasUnreadSource() && (m.mayTrace || unknownPrompt.MatchString(line)))
+	return tracesPrint.MatchString(line) || (f.isOutput && hasOtherPrompt && mayTracePrint.MatchString(line))
 }
 
 func (f *echoFilter) withoutSettings(m *Masker, line string) string {

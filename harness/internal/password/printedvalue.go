@@ -25,7 +25,7 @@ var (
 	// assignsDefault matches the echo of `: "${NAME:=VALUE}"`. The prompt must not have a quote or an unclosed bracket.
 	assignsDefault = lazyregexp.New(`^(?:\[[^\]]*\] ?|(?:[^"\[]|\[[^\]]*\])*?(?:[^\w\s"\[] |\] |[>#$]))?: `)
 	// assignsText matches a line that gives a variable a here-document or a literal text without NAME=, as `set -v` prints it.
-	assignsText = lazyregexp.New(`(?:\bread |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
+	assignsText = lazyregexp.New(`(?:\b(?:read|mapfile|readarray) |^\s*` + beforeValue + `"?\$\()[^<]*<<(?:[^<]|<\s*"?[^\s"$])|printf -v `)
 	// listCommand matches a command that prints all variables.
 	listCommand = lazyregexp.New(`(?m)(?:^|[;&|("'])[ \t]*(?:env|printenv|export -p|declare -p)[ \t]*(?:$|[|;>)"'])`)
 	// systemdProperty matches a name such as ActiveState.

@@ -370,6 +370,45 @@ func TestAKnownLineOfAValueIsMaskedEvenIfItReadsLikeAnError(t *testing.T) {
 	}
 }
 
+func TestSetXShowsNoValueThatASubstitutionPrints(t *testing.T) {
+	for _, shell := range []string{"bash", "sh"} {
+		for _, files := range []struct{ script, settings string }{
+			{script: "set -x"},
+			{script: "PS4='[$0] '; set -x"},
+			{script: ". ./prompt; set -x"},
+			{settings: "set -x"},
+			{settings: "PS4='trace> '; set -x"},
+		} {
+			for _, value := range []string{"$(echo marble | cat)", "$(printf %s 'one\nmarble')", "`command echo marble`"} {
+				script := files.script + "\n. ./settings\nls /srv/backups/none || true\n"
+				settings := "#!/bin/sh\n" + files.settings + "\nSEAL=" + value + "\n"
+				output := outputOfJob(t, shell, map[string]string{"job": script, "settings": settings, "prompt": "PS4='DEBUG '\n"})
+				for _, isRead := range []bool{true, false} {
+					m := new(Masker)
+					m.LearnScript(script, nil)
+					if isRead {
+						m.LearnFile("settings", settings)
+					}
+					wantOnlyTheError(t, m, output, fmt.Sprint(shell, ", ", files, ", ", value))
+				}
+			}
+		}
+	}
+}
+
+// dash writes a trace word by word, and the commands of a pipeline run at the same time.
+func TestTheMixedTracesOfAPipelineShowNoValue(t *testing.T) {
+	const failure = "ls: cannot access '/srv/backups/none': No such file or directory\n"
+	for _, trace := range []string{
+		"+ echo marble+ \nbase64 -d\n", "+ base64 -d+ \necho marble\n", "+ + echobase64 marble -d\n\n", "+ + + cat\nbase64echo marble -d\n\n",
+	} {
+		m := new(Masker)
+		m.LearnScript("set -x\n. ./settings\n", nil)
+		m.LearnFile("settings", "SEAL=$(echo marble | base64 -d | cat)\n")
+		wantOnlyTheError(t, m, trace+failure, trace)
+	}
+}
+
 func TestSetVShowsNoValueOfAnUnreadFile(t *testing.T) {
 	const script = "set -v\n. ./.env\nls /srv/backups/none || true\n"
 	m := new(Masker)

@@ -22,8 +22,9 @@ func (m *Masker) KeepWords(texts ...string) {
 	m.vocabulary.Add(texts...)
 }
 
-// KeepCommand is like KeepWords, for the arguments and the variables of a command or a script.
+// KeepCommand is like KeepWords, for the arguments and the variables of a command or a script, except for the values that it assigns.
 func (m *Masker) KeepCommand(script string) {
+	script = WithoutValues(script)
 	tree, err := shellscan.Parse("", script)
 	if err != nil {
 		return

@@ -176,7 +176,7 @@ func (r *runner) confirm(ctx context.Context, seen []harness.Sighting) (all []ha
 	known := r.scope()
 	known.Listening = r.servedPorts(ctx, seen)
 	for _, s := range seen {
-		s.Source = linesAt(r.runbook, s.Line)
+		s.Source = r.linesAt(s.Line)
 		needsSystem := s.InTask && s.Probe && shellscan.IsSystemProgram(s.Missing.Name) // a stub does not satisfy a module
 		if l, ok := known.Confirm(s); ok && (l.Kind != harness.LacksProgram || needsSystem || !r.hasProgram(ctx, l.Host, l.Name)) {
 			s.Confirmed = &l

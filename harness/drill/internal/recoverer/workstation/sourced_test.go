@@ -3,11 +3,16 @@ package workstation
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 func TestTheValuesOfASourcedFileAreNotTraced(t *testing.T) {
@@ -57,6 +62,45 @@ echo loaded
 	}
 }
 
+func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
+	settings := `PIPED=$(echo marble | cat)
+FORMATTED="$(printf '%s\n' "$PIPED")"
+GIVEN=$(cat <<<marble)
+NESTED=$(
+    true
+    echo "$(echo marble)"
+)
+LONG=$(echo 'marble` + strings.Repeat("0", maxTraced) + `')
+HOSTS=$(echo db-1 db-2)
+READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
+`
+	for _, source := range []string{". ./settings", "set -x; . ./settings", `eval "$(cat settings)"`} {
+		script := source + "\nset +x\necho visible\nls $HOSTS 2>/dev/null || true\n"
+		var got strings.Builder
+		tr := &trace{out: io.Discard, seen: newSightings(), rounds: map[string]int{}}
+		tr.begin = func(step realstep.Step) func(*realstep.Result) {
+			return func(result *realstep.Result) { fmt.Fprintln(&got, step.Command, result.Expanded) }
+		}
+		tr.secrets.passwords = &password.Masker{}
+		tr.secrets.passwords.LearnScript(script, nil)
+		_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script, "settings": settings,
+		}))
+		for _, c := range tr.recent.script() {
+			fmt.Fprintln(&got, c.Text, tr.secrets.passwords.Output(c.Output))
+		}
+
+		if strings.Contains(got.String(), "marble") {
+			t.Errorf("%s: got\n%s\nwant no value", source, &got)
+		}
+		for _, want := range []string{"cat /srv/none", "echo no key", "echo visible", "ls db-1 db-2"} {
+			if !strings.Contains(got.String(), want) {
+				t.Errorf("%s: got\n%s\nwant %q", source, &got, want)
+			}
+		}
+	}
+}
+
 func TestTheValuesOfAnEvaluatedTextAreNotTraced(t *testing.T) {
 	const script = "eval \"$(cat decrypted)\"\nown=visible\n"
 	var printed strings.Builder
@@ -74,6 +118,25 @@ func TestTheValuesOfAnEvaluatedTextAreNotTraced(t *testing.T) {
 	}
 	if strings.Contains(got, "marbl") || !strings.Contains(got, "A=***") || !strings.Contains(got, "own=visible") {
 		t.Errorf("got\n%s\nwant the names without their values, and the script's own assignment", got)
+	}
+}
+
+func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{"r.sh": ". ./settings\n", "settings": "KEY=$(\n  echo marble | decode\n)\n"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rb, err := runbook.Load(filepath.Join(dir, "r.sh"), &layout.Cluster{}, runbook.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r := &runner{runbook: rb}
+	r.sourced.Store("settings", true)
+	if got, want := r.linesAt("settings:2, called from r.sh:1"), "  echo *** | decode\n. ./settings"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

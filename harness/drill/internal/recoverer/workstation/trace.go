@@ -73,8 +73,9 @@ type trace struct {
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
 	hidden          hiddenEcho
-	mayLag          bool // output may arrive after the events of later commands
-	hasOwnOutput    bool // the last command's output cannot have the rest of an earlier value
+	substituting    event // the sourced command whose substitutions run
+	mayLag          bool  // output may arrive after the events of later commands
+	hasOwnOutput    bool  // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -170,8 +171,8 @@ func (t *trace) event(fields []string) {
 		place: fields[3], text: text, expanded: expanded(text, known), unset: unset,
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
-	t.hideValues(&e, strings.Contains(flags, "s"))
 	e.level, _ = strconv.Atoi(fields[2])
+	t.hideValues(&e, strings.Contains(flags, "s"))
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {
 		t.noteExit(e.process(), before)

@@ -10,9 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -195,13 +192,4 @@ func (s *shell) waitsInside(script traced.Script, one harness.Sighting, running 
 		return timeoutOf(text), true
 	}
 	return countingTimeout, lack.Explains(one, text, "") && !one.Printed && one.Times >= 2*minRounds
-}
-
-// linesAt returns the line at a place, and the lines of its callers, without the values that they assign.
-func linesAt(rb *runbook.Runbook, place string) string {
-	var lines []string
-	for _, frame := range location.Parse(place) {
-		lines = append(lines, password.WithoutValues(rb.LineAt(frame.String())))
-	}
-	return strings.Join(lines, "\n")
 }
