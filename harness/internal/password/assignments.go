@@ -15,12 +15,14 @@ const (
 	// assignmentStart matches NAME=, NAME+= and NAME[INDEX]=.
 	assignmentStart = `\w+(?:\[[^=\n]*\])?\+?=`
 	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-?\w+)*[ \t]+)?["']?` + assignmentStart
+	// beforeOtherValue matches the start of a default, of the input of read, and of the arguments of printf -v.
+	beforeOtherValue = `: "?\$\{\w+:?=|(?:read|mapfile|readarray) [^<\n]*<<+|printf -v \w+ `
 )
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
-	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*` + beforeValue + `).+`)
+	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 
 // WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the
@@ -58,7 +60,11 @@ func WithoutValues(script string) string {
 		}
 		return true
 	})
+	return withoutSpans(script, values)
+}
 
+// withoutSpans masks parts of a script. Each line keeps its number.
+func withoutSpans(script string, values []span) string {
 	slices.SortFunc(values, func(a, b span) int { return a.start - b.start })
 	var masked strings.Builder
 	done := 0
@@ -72,17 +78,6 @@ func WithoutValues(script string) string {
 	return masked.String() + script[done:]
 }
 
-// SubstitutedWithoutValues is like WithoutValues, for a command that runs in the substitution of an assignment.
-func SubstitutedWithoutValues(command string) string {
-	const before, after = "value=$( ", "\n)"
-	masked, isParsed := strings.CutPrefix(WithoutValues(before+command+after), before)
-	if !isParsed { // a trace cuts a long command
-		program, _, _ := strings.Cut(command, " ")
-		return WithoutValues(program) + " " + mask
-	}
-	return strings.TrimSuffix(masked, after)
-}
-
 // programOf returns the base name of the program that a simple command runs, and its arguments.
 func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
 	call, ok := command.Cmd.(*syntax.CallExpr)
@@ -90,7 +85,8 @@ func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
 		return "", nil
 	}
 	for i, word := range call.Args {
-		if name := path.Base(word.Lit()); name != "builtin" && name != "command" {
+		name := path.Base(strings.TrimPrefix(word.Lit(), `\`))
+		if !slices.Contains([]string{"builtin", "command", "env"}, name) && !strings.HasPrefix(name, "-") {
 			return name, call.Args[i+1:]
 		}
 	}
@@ -110,24 +106,32 @@ func isKnownProgram(argv []string) bool {
 	return len(argv) > 0 && slices.ContainsFunc(shellscan.Of(argv), isKnown)
 }
 
-// inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf.
+// inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf. It omits messages,
+// which go to standard error.
 func inputsIn(command syntax.Node) (found []span) {
-	for node := range syntax.Preorder(command) {
+	syntax.Walk(command, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Stmt:
-			program, args := programOf(n)
-			if (program == "echo" || program == "printf") && !slices.ContainsFunc(n.Redirs, isToStderr) {
+			if slices.ContainsFunc(n.Redirs, isToStderr) {
+				return false
+			}
+			if program, args := programOf(n); program == "echo" || program == "printf" {
 				found = append(found, literalsInWords(args)...)
+				return false
 			}
 		case *syntax.Redirect:
 			found = append(found, documentIn(n)...)
+			return n.Op != syntax.WordHdoc && n.Hdoc == nil
 		}
-	}
+		return true
+	})
 	return found
 }
 
 func isToStderr(redirect *syntax.Redirect) bool {
-	return redirect.Op == syntax.DplOut && redirect.Word.Lit() == "2"
+	isOfStdout := redirect.N == nil || redirect.N.Value == "1"
+	target := redirect.Word.Lit()
+	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
 }
 
 // documentIn returns the literal text of a here-document or a here-string.

@@ -1,6 +1,9 @@
 package password
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestWithoutValues(t *testing.T) {
 	for script, want := range map[string]string{
@@ -32,10 +35,24 @@ func TestWithoutValues(t *testing.T) {
 		`read A < <(echo one); echo done`:           `read A < <(echo ***); echo done`,
 		`mapfile A <<<one`:                          `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:    `printf -v A ***; printf -v; printf two`,
+		`A=$(command -p echo one)$(\echo two)`:      `A=$(command -p echo ***)$(\echo ***)`,
+		`A=$({ echo no key; } >/dev/stderr)`:        `A=$({ echo no key; } >/dev/stderr)`,
+		`: "${A:=$(echo 'was cut`:                   `: "${A:=***`,
+		"read A <<EOF\nwas cut":                     "read A <<***",
 		`f() { local tries=3; }`:                    `f() { local tries=3; }`,
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
 			t.Errorf("%q: got %q, want %q", script, got, want)
 		}
+	}
+}
+
+// This test does not end if the time doubles with each level.
+func TestWithoutValuesInDeeplyNestedSubstitutions(t *testing.T) {
+	nested := func(value string) string {
+		return "A=" + strings.Repeat("$(echo ", 100) + value + strings.Repeat(")", 100)
+	}
+	if got, want := WithoutValues(nested("one")), nested(mask); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -15,7 +15,7 @@ const commandWithValues = `(?:` + beforeValue + `|` + builtinWithValues + `)`
 // shellOptions matches a command that sets a shell's options, up to the letter of one.
 const shellOptions = `(?:^|[^\w.])(?:set|sh|bash|dash)(?: +[-+]\w*o +\w+| +[-+]\w+)* +-[a-zA-Z]*`
 
-const defaultPrompt = `(?:^|[\s"])\++ `
+const printProgram = `(?:echo|printf)`
 
 var (
 	hasValues = lazyregexp.New(`^` + commandWithValues)
@@ -28,13 +28,16 @@ var (
 
 	startsTrace   = lazyregexp.New(shellOptions + `[xv]|xtrace|-o verbose`)
 	startsVerbose = lazyregexp.New(shellOptions + `v|-o verbose`)
-	anyPrompt     = lazyregexp.New(defaultPrompt)
+	anyPrompt     = lazyregexp.New(`(?:^|[\s"])\++ `)
 
-	// tracesPrint matches the trace of echo or printf. It also matches a line with two prompts: dash writes the traces of a pipeline
-	// word by word and at the same time, so the rest of one may be on a later line.
-	tracesPrint = lazyregexp.New(defaultPrompt + `.*(?:echo|printf|\+ )`)
-	// mayTracePrint matches echo or printf after any prompt, but not in a string, in brackets, or in an error of its own.
-	mayTracePrint = lazyregexp.New(`^(?:[^"\[]|\[[^\]]*\])*(?:echo|printf)(?:[^:]|$)`)
+	// tracesPrint matches the trace of echo or printf with the default prompt, or with none.
+	tracesPrint = lazyregexp.New(`(?:^|\+ )(?:(?:builtin|command|env|-\w) )*(?:\S*/)?` + printProgram + `(?: |$)`)
+	// mixedTraces matches a line with two prompts. dash writes the traces of a pipeline word by word and at the same time, so their
+	// words may be joined, and may continue on the next line.
+	mixedTraces = lazyregexp.New(`(?:^\s*|: |")\+ .*\+ `)
+	// mayTracePrint matches echo or printf after any prompt, also if it is joined to one other word. It does not match in a string, in
+	// brackets, or in an error of that program.
+	mayTracePrint = lazyregexp.New(`^(?:[^"'\[]|\[[^\]]*\])*(?:\b` + printProgram + `[^:]|` + printProgram + `(?: |$))`)
 )
 
 // echoFilter masks the values that a shell echoes. That includes each assignment and each test under `set -x`, because the output
@@ -99,8 +102,11 @@ func (f *echoFilter) mayPrintValue(m *Masker, line string) bool {
 	if !m.unquoted.hasSource {
 		return false
 	}
+	if tracesPrint.MatchString(line) || mixedTraces.MatchString(line) {
+		return true
+	}
 	hasOtherPrompt := len(m.prompts) > 0 || (m.unquoted.hasUnreadSource() && (m.mayTrace || unknownPrompt.MatchString(line)))
-	return tracesPrint.MatchString(line) || (f.isOutput && hasOtherPrompt && mayTracePrint.MatchString(line))
+	return f.isOutput && hasOtherPrompt && mayTracePrint.MatchString(line)
 }
 
 func (f *echoFilter) withoutSettings(m *Masker, line string) string {

@@ -409,6 +409,26 @@ func TestTheMixedTracesOfAPipelineShowNoValue(t *testing.T) {
 	}
 }
 
+func TestALineThatIsOnlyLikeTheTraceOfEchoStays(t *testing.T) {
+	for _, script := range []string{"", "set -x\n", "PS4='> '; set -x\n"} {
+		for _, line := range []string{
+			"+ ssh m1 'etcdctl member list || echo down'",
+			"+ ssh techops@m1 etcdctl member list",
+			"==> uploading to techops-backups",
+			"2027-01-05 kept 7 daily + 4 weekly + 12 monthly",
+			"TASK [echo the status] ****",
+			"job: line 3: echo: write error: No space left on device",
+		} {
+			m := new(Masker)
+			m.LearnScript(script+". ./unread\n", nil)
+			output := line + "\n8e9e05c52164694d, started, quokka\n"
+			if got := m.Output(output); got != output {
+				t.Errorf("%q: got %q, want %q", script, got, output)
+			}
+		}
+	}
+}
+
 func TestSetVShowsNoValueOfAnUnreadFile(t *testing.T) {
 	const script = "set -v\n. ./.env\nls /srv/backups/none || true\n"
 	m := new(Masker)

@@ -17,47 +17,43 @@ import (
 // usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
 var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 
-// startsSubstitution matches where a command runs another one. Unlike hasSubstitution, it works on a command that was cut.
-var startsSubstitution = lazyregexp.New("[$<]\\(|`")
-
 // hideValues removes the values from an assignment in a sourced file or an evaluated text. These often have secrets that no rule
 // would recognise, and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
 	t.hidden = hiddenEcho{}
-	if e.level <= t.substituting.level {
-		t.substituting = event{}
-	}
-	isSubstituted := t.substituting.text != "" && e.file() == t.substituting.file()
-
 	passwords := t.secrets.passwords
 	switch {
 	case isSourced:
-		passwords.LearnSourced(e.file(), e.text)
+		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+		passwords.LearnSourced(file, e.text)
 		if t.sourced != nil {
-			t.sourced.Store(e.file(), true)
+			t.sourced.Store(file, true)
 		}
-	case (passwords == nil || !passwords.LearnIfEvaluated(e.text)) && !isSubstituted:
+	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
 		return
 	}
 
-	withoutValues := password.WithoutValues
-	if isSubstituted {
-		withoutValues = password.SubstitutedWithoutValues
-	} else if startsSubstitution.MatchString(e.text) {
-		t.substituting = *e
-	}
-
+	t.substitutions.Add(e.text)
 	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)
-	e.text = withoutValues(e.text)
+	e.text = password.WithoutValues(e.text)
 	if runsProgram { // its output may have an error
-		e.expanded = withoutValues(e.expanded)
+		e.expanded = password.WithoutValues(e.expanded)
 		return
 	}
 	t.hidden.command = e.text
 	e.expanded = ""
 }
 
-func (e event) file() string { return location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File }
+// hideSubstituted removes a sourced value from a command in its substitution.
+func (t *trace) hideSubstituted(e *event) {
+	if e.level%levelsPerScript == 0 { // not in a subshell
+		return
+	}
+	if masked := t.substitutions.WithoutValue(e.text); masked != e.text {
+		e.text = masked
+		e.expanded = ""
+	}
+}
 
 // prepareMasking tells the masking of output about a command. If it does work, its words may be shown, and the echo of an earlier
 // value has ended. The latter is not certain beside another process, or in a loop that reads a script's output and prints it.

@@ -64,22 +64,34 @@ echo loaded
 
 func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 	settings := `PIPED=$(echo marble | cat)
-FORMATTED="$(printf '%s\n' "$PIPED")"
-GIVEN=$(cat <<<marble)
+PIPED=$(echo marble | cat)
+GIVEN=$(cat <<<marble-given)
+DOCUMENT=$(cat <<-EOF | cat
+	marble-first
+	marble-second
+	EOF
+)
 NESTED=$(
     true
-    echo "$(echo marble)"
+    printf '%s\n' "$(echo -n marble-nested)"
 )
 LONG=$(echo 'marble` + strings.Repeat("0", maxTraced) + `')
 HOSTS=$(echo db-1 db-2)
 READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
+(sh <<<'ls /srv/none' || true)
 `
-	for _, source := range []string{". ./settings", "set -x; . ./settings", `eval "$(cat settings)"`} {
+	for _, source := range []string{
+		". ./settings",
+		"set -x; . ./settings",
+		`eval "$(cat settings)"`,
+		"for _ in 1 2 3; do (. ./settings) & done; { . ./settings; } 2>&1 | cat; wait; . ./settings",
+	} {
 		script := source + "\nset +x\necho visible\nls $HOSTS 2>/dev/null || true\n"
 		var got strings.Builder
 		tr := &trace{out: io.Discard, seen: newSightings(), rounds: map[string]int{}}
 		tr.begin = func(step realstep.Step) func(*realstep.Result) {
-			return func(result *realstep.Result) { fmt.Fprintln(&got, step.Command, result.Expanded) }
+			fmt.Fprintln(&got, step.Command)
+			return func(result *realstep.Result) { fmt.Fprintln(&got, result.Expanded) }
 		}
 		tr.secrets.passwords = &password.Masker{}
 		tr.secrets.passwords.LearnScript(script, nil)
@@ -93,7 +105,7 @@ READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
 		if strings.Contains(got.String(), "marble") {
 			t.Errorf("%s: got\n%s\nwant no value", source, &got)
 		}
-		for _, want := range []string{"cat /srv/none", "echo no key", "echo visible", "ls db-1 db-2"} {
+		for _, want := range []string{"cat /srv/none", "echo no key", "'ls /srv/none'", "echo visible", "ls db-1 db-2"} {
 			if !strings.Contains(got.String(), want) {
 				t.Errorf("%s: got\n%s\nwant %q", source, &got, want)
 			}

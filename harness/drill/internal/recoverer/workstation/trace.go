@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/manual"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -73,9 +74,9 @@ type trace struct {
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
 	hidden          hiddenEcho
-	substituting    event // the sourced command whose substitutions run
-	mayLag          bool  // output may arrive after the events of later commands
-	hasOwnOutput    bool  // the last command's output cannot have the rest of an earlier value
+	substitutions   password.Substitutions
+	mayLag          bool // output may arrive after the events of later commands
+	hasOwnOutput    bool // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -171,8 +172,9 @@ func (t *trace) event(fields []string) {
 		place: fields[3], text: text, expanded: expanded(text, known), unset: unset,
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
-	e.level, _ = strconv.Atoi(fields[2])
 	t.hideValues(&e, strings.Contains(flags, "s"))
+	e.level, _ = strconv.Atoi(fields[2])
+	t.hideSubstituted(&e)
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {
 		t.noteExit(e.process(), before)
