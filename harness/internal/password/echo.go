@@ -30,11 +30,13 @@ var (
 	startsVerbose = lazyregexp.New(shellOptions + `v|-o verbose`)
 	anyPrompt     = lazyregexp.New(`(?:^|[\s"])\++ `)
 
-	// tracesPrint matches the trace of echo or printf with the default prompt, or with none.
-	tracesPrint = lazyregexp.New(`(?:^|\+ )(?:(?:builtin|command|env|-\w) )*(?:\S*/)?` + printProgram + `(?: |$)`)
-	// mixedTraces matches a line with two prompts. dash writes the traces of a pipeline word by word and at the same time, so their
-	// words may be joined, and may continue on the next line.
+	// tracesPrint matches the trace of echo or printf after the default prompt.
+	tracesPrint = lazyregexp.New(`\+ (?:(?:builtin|command|env|-\w) )*(?:\S*/)?` + printProgram + `(?: |$)`)
+	// mixedTraces matches a trace that may have a second prompt. dash writes the traces of a pipeline word by word and at the same
+	// time, so their words may be joined, and may continue on the next line.
 	mixedTraces = lazyregexp.New(`(?:^\s*|: |")\+ .*\+ `)
+	// startsWithPrint matches such a next line.
+	startsWithPrint = lazyregexp.New(`^` + printProgram + ` `)
 	// mayTracePrint matches echo or printf after any prompt, also if it is joined to one other word. It does not match in a string, in
 	// brackets, or in an error of that program.
 	mayTracePrint = lazyregexp.New(`^(?:[^"'\[]|\[[^\]]*\])*(?:\b` + printProgram + `[^:]|` + printProgram + `(?: |$))`)
@@ -102,11 +104,12 @@ func (f *echoFilter) mayPrintValue(m *Masker, line string) bool {
 	if !m.unquoted.hasSource {
 		return false
 	}
-	if tracesPrint.MatchString(line) || mixedTraces.MatchString(line) {
+	hasUnread := m.unquoted.hasUnreadSource() // that file may set PS4, and turn on `set -x`
+	if tracesPrint.MatchString(line) || ((m.mayTrace || hasUnread) && mixedTraces.MatchString(line)) {
 		return true
 	}
-	hasOtherPrompt := len(m.prompts) > 0 || (m.unquoted.hasUnreadSource() && (m.mayTrace || unknownPrompt.MatchString(line)))
-	return f.isOutput && hasOtherPrompt && mayTracePrint.MatchString(line)
+	mayHaveUnreadPrompt := hasUnread && (m.mayTrace || unknownPrompt.MatchString(line) || startsWithPrint.MatchString(line))
+	return f.isOutput && (len(m.prompts) > 0 || mayHaveUnreadPrompt) && mayTracePrint.MatchString(line)
 }
 
 func (f *echoFilter) withoutSettings(m *Masker, line string) string {

@@ -429,6 +429,17 @@ func TestALineThatIsOnlyLikeTheTraceOfEchoStays(t *testing.T) {
 	}
 }
 
+func TestNothingIsTakenForTheTraceOfEchoIfNoScriptTraces(t *testing.T) {
+	m := new(Masker)
+	m.LearnScript(". ./settings\n", nil)
+	m.LearnFile("settings", "DIR=/srv/backups\n")
+	for _, text := range []string{"echo 'unit: quokka' | tee /etc/unit\n", "kept: + 7 daily + 4 weekly\n"} {
+		if asOutput, asText := m.Output(text), m.Text(text); asOutput != text || asText != text {
+			t.Errorf("got %q and %q, want %q", asOutput, asText, text)
+		}
+	}
+}
+
 func TestSetVShowsNoValueOfAnUnreadFile(t *testing.T) {
 	const script = "set -v\n. ./.env\nls /srv/backups/none || true\n"
 	m := new(Masker)

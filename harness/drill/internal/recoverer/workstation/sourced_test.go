@@ -76,9 +76,19 @@ NESTED=$(
     printf '%s\n' "$(echo -n marble-nested)"
 )
 LONG=$(echo 'marble` + strings.Repeat("0", maxTraced) + `')
+JSON=$(cat <<'EOF'
+{
+  "key": "marble-json"
+}
+EOF
+)
+YAML=$(echo '---
+key: marble-yaml' | cat)
+SNAPSHOT=/srv/etcd/daily-$(date +%F).db
 HOSTS=$(echo db-1 db-2)
 READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
 (sh <<<'ls /srv/none' || true)
+(echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo 0 >unit)
 `
 	for _, source := range []string{
 		". ./settings",
@@ -105,7 +115,9 @@ READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
 		if strings.Contains(got.String(), "marble") {
 			t.Errorf("%s: got\n%s\nwant no value", source, &got)
 		}
-		for _, want := range []string{"cat /srv/none", "echo no key", "'ls /srv/none'", "echo visible", "ls db-1 db-2"} {
+		for _, want := range []string{
+			"cat /srv/none", "echo no key", "'ls /srv/none'", "echo etcd", `'%s\n' /srv/etcd/daily-`, "echo 0", "echo visible", "ls db-1 db-2",
+		} {
 			if !strings.Contains(got.String(), want) {
 				t.Errorf("%s: got\n%s\nwant %q", source, &got, want)
 			}
