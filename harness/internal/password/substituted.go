@@ -10,9 +10,11 @@ import (
 
 var (
 	// cutInput captures what follows the start of the first quoted input, in a command that a trace has cut.
-	cutInput = lazyregexp.New(`(?s)^(?:.*?` + printProgram + ` [^"']*["']|[^<]*<<< ?["']|[^<]*<<[^\n]*\n)(.+)`)
-	// onlyFormat matches an argument of echo or printf that has no text of its own.
-	onlyFormat = lazyregexp.New(`^(?:-[neE]+|--|(?:%s|\\n)*)$`)
+	cutInput = lazyregexp.New(`(?s)^(?:[^<\n]*?` + printProgram + ` [^"']*["']|[^<]*<<< ?["']|[^<]*<<[^\n]*\n)(.+)`)
+	// startsSubstitution matches where a command runs another one. It needs no parser, because the command may have been cut.
+	startsSubstitution = lazyregexp.New("[$<]\\(|`")
+	// onlyFormat matches an option, a format or a separator, which many commands have.
+	onlyFormat = lazyregexp.New(`^\s*(?:-[neE]+|(?:%s|\\n|\W){0,3})\s*$`)
 )
 
 // Inputs are compared by their first bytes, because a trace cuts the outer and the inner command at different places.
@@ -29,16 +31,16 @@ const maxSubstitutions = 1000
 // input. The zero value is ready to use.
 type Substitutions struct {
 	inputs map[string]bool // as comparedPart returns them
-	cut    []string        // the assignments that do not parse, without white space
+	cut    []string        // the assignments that do not parse, normalized
 }
 
 // Add notes a sourced command.
 func (s *Substitutions) Add(command string) {
-	if WithoutValues(command) == command {
+	if !startsSubstitution.MatchString(command) || WithoutValues(command) == command {
 		return
 	}
 	inputs, isCut := inputsOf(command)
-	if text := withoutSpace(command); isCut && len(s.cut) < maxSubstitutions && !slices.Contains(s.cut, text) {
+	if text := normalized(command); isCut && len(s.cut) < maxSubstitutions && !slices.Contains(s.cut, text) {
 		s.cut = append(s.cut, text)
 	}
 
@@ -46,27 +48,34 @@ func (s *Substitutions) Add(command string) {
 		s.inputs = map[string]bool{}
 	}
 	for _, input := range inputs {
-		if part := comparedPart(command, input); !onlyFormat.MatchString(part) && len(s.inputs) < maxSubstitutions {
-			s.inputs[part] = true
+		if !onlyFormat.MatchString(command[input.start:input.end]) && len(s.inputs) < maxSubstitutions {
+			s.inputs[comparedPart(command, input)] = true
 		}
 	}
 }
 
-// WithoutValue masks all literal inputs of a command, if one of them is also an input in a sourced assignment.
-func (s *Substitutions) WithoutValue(command string) string {
+// Mask masks each literal input of a command that is also an input in a sourced assignment.
+func (s *Substitutions) Mask(command string) string {
 	if len(s.inputs)+len(s.cut) == 0 {
 		return command
 	}
 	inputs, _ := inputsOf(command)
-	if slices.ContainsFunc(inputs, func(input span) bool { return s.has(comparedPart(command, input)) }) {
-		return withoutSpans(command, inputs)
+	var values []span
+	for _, input := range inputs {
+		part := comparedPart(command, input)
+		if s.isInCutAssignment(part) { // the other inputs may come after the cut
+			return withoutSpans(command, inputs)
+		}
+		if s.inputs[part] {
+			values = append(values, input)
+		}
 	}
-	return command
+	return withoutSpans(command, values)
 }
 
-func (s *Substitutions) has(input string) bool {
+func (s *Substitutions) isInCutAssignment(input string) bool {
 	hasInput := func(assignment string) bool { return strings.Contains(assignment, input) }
-	return s.inputs[input] || (len(input) >= minSearchedInCut && slices.ContainsFunc(s.cut, hasInput))
+	return len(input) >= minSearchedInCut && slices.ContainsFunc(s.cut, hasInput)
 }
 
 // inputsOf is like inputsIn, for a command that may have been cut.
@@ -80,10 +89,12 @@ func inputsOf(command string) (inputs []span, isCut bool) {
 	return inputs, true
 }
 
-// comparedPart returns the start of an input. It has no white space, because bash removes the tabs of a document after <<-.
 func comparedPart(command string, input span) string {
-	text := withoutSpace(command[input.start:input.end])
+	text := normalized(command[input.start:input.end])
 	return text[:min(len(text), maxCompared)]
 }
 
-func withoutSpace(text string) string { return strings.Join(strings.Fields(text), "") }
+// normalized removes white space and backslashes, because bash removes the tabs of a document after <<-, and the escapes in backquotes.
+func normalized(text string) string {
+	return strings.Join(strings.Fields(strings.ReplaceAll(text, `\`, "")), "")
+}

@@ -21,19 +21,17 @@ var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 // would recognise, and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
 	t.hidden = hiddenEcho{}
-	passwords := t.secrets.passwords
-	switch {
-	case isSourced:
-		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-		passwords.LearnSourced(file, e.text)
-		if t.sourced != nil {
-			t.sourced.Store(file, true)
+	isOfSource := t.learnSourced(*e, isSourced)
+	if e.level%levelsPerScript > 0 { // a subshell may be the substitution in a value
+		if masked := t.substitutions.Mask(e.text); masked != e.text {
+			e.text = masked
+			e.expanded = ""
 		}
-	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
+	}
+	if !isOfSource {
 		return
 	}
 
-	t.substitutions.Add(e.text)
 	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)
 	e.text = password.WithoutValues(e.text)
 	if runsProgram { // its output may have an error
@@ -44,15 +42,21 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	e.expanded = ""
 }
 
-// hideSubstituted removes a sourced value from a command in its substitution.
-func (t *trace) hideSubstituted(e *event) {
-	if e.level%levelsPerScript == 0 { // not in a subshell
-		return
+// learnSourced tells the masking about a command if it is in a sourced file or an evaluated text, and reports whether it is.
+func (t *trace) learnSourced(e event, isSourced bool) bool {
+	passwords := t.secrets.passwords
+	switch {
+	case isSourced:
+		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+		passwords.LearnSourced(file, e.text)
+		if t.sourced != nil {
+			t.sourced.Store(file, true)
+		}
+	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
+		return false
 	}
-	if masked := t.substitutions.WithoutValue(e.text); masked != e.text {
-		e.text = masked
-		e.expanded = ""
-	}
+	t.substitutions.Add(e.text)
+	return true
 }
 
 // prepareMasking tells the masking of output about a command. If it does work, its words may be shown, and the echo of an earlier

@@ -63,6 +63,7 @@ echo loaded
 }
 
 func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
+	long := strings.Repeat("0", maxTraced)
 	settings := `PIPED=$(echo marble | cat)
 PIPED=$(echo marble | cat)
 GIVEN=$(cat <<<marble-given)
@@ -75,7 +76,7 @@ NESTED=$(
     true
     printf '%s\n' "$(echo -n marble-nested)"
 )
-LONG=$(echo 'marble` + strings.Repeat("0", maxTraced) + `')
+LONG=$(echo 'marble` + long + `')
 JSON=$(cat <<'EOF'
 {
   "key": "marble-json"
@@ -84,11 +85,24 @@ EOF
 )
 YAML=$(echo '---
 key: marble-yaml' | cat)
+INI=$(cat <<EOF
+# region=$PIPED
+seal = marble-ini
+EOF
+)
+SCRIPT=$(cat <<EOF
+seal=marble-script
+echo "ready" ` + long + `
+EOF
+)
+ESCAPED=` + "`echo \"marble-escaped\\$x\"`" + `
+LOGIN=$(echo -n "$PIPED:$GIVEN" "http://$GIVEN" | cat)
 SNAPSHOT=/srv/etcd/daily-$(date +%F).db
 HOSTS=$(echo db-1 db-2)
 READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
 (sh <<<'ls /srv/none' || true)
 (echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo 0 >unit)
+(echo "chown $UID:$UID" "http://$UID" >unit)
 `
 	for _, source := range []string{
 		". ./settings",
@@ -117,6 +131,7 @@ READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
 		}
 		for _, want := range []string{
 			"cat /srv/none", "echo no key", "'ls /srv/none'", "echo etcd", `'%s\n' /srv/etcd/daily-`, "echo 0", "echo visible", "ls db-1 db-2",
+			"chown $UID:$UID",
 		} {
 			if !strings.Contains(got.String(), want) {
 				t.Errorf("%s: got\n%s\nwant %q", source, &got, want)

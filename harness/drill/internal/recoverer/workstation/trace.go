@@ -172,9 +172,8 @@ func (t *trace) event(fields []string) {
 		place: fields[3], text: text, expanded: expanded(text, known), unset: unset,
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
-	t.hideValues(&e, strings.Contains(flags, "s"))
 	e.level, _ = strconv.Atoi(fields[2])
-	t.hideSubstituted(&e)
+	t.hideValues(&e, strings.Contains(flags, "s"))
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {
 		t.noteExit(e.process(), before)
