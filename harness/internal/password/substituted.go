@@ -9,73 +9,68 @@ import (
 )
 
 var (
-	// cutInput captures what follows the start of the first quoted input, in a command that a trace has cut.
-	cutInput = lazyregexp.New(`(?s)^(?:[^<\n]*?` + printProgram + ` [^"']*["']|[^<]*<<< ?["']|[^<]*<<[^\n]*\n)(.+)`)
-	// startsSubstitution matches where a command runs another one. It needs no parser, because the command may have been cut.
+	// cutInput captures what follows the start of the first input, in a command that a trace has cut.
+	cutInput = lazyregexp.New(`(?s)^(?:[^<]*?` + printProgram + ` |[^<]*<<< ?|[^<]*<<[^\n]*\n)(.+)`)
+	// startsSubstitution matches where a command runs another one.
 	startsSubstitution = lazyregexp.New("[$<]\\(|`")
 	// onlyFormat matches an option, a format or a separator, which many commands have.
 	onlyFormat = lazyregexp.New(`^\s*(?:-[neE]+|(?:%s|\\n|\W){0,3})\s*$`)
 )
 
-// Inputs are compared by their first bytes, because a trace cuts the outer and the inner command at different places.
 const (
-	maxCompared      = 40
-	minSearchedInCut = 8 // a shorter input may be a part of any long value
+	maxInputs = 1000
+	// maxCompared is how many bytes of an input are compared. A trace cuts the outer and the inner command at different places.
+	maxCompared = 40
 )
-
-// maxSubstitutions limits the inputs that are kept, and the commands that were cut.
-const maxSubstitutions = 1000
 
 // Substitutions masks the commands that run in the value of a sourced assignment, such as the echo in NAME=$(echo VALUE). A trace
 // does not show where such a command comes from, and mixes it with those of other processes. So it is recognised by its literal
-// input. The zero value is ready to use.
+// input. The origin of a command is its sourced file, or else the line that it belongs to.
 type Substitutions struct {
 	inputs map[string]bool // as comparedPart returns them
-	cut    []string        // the assignments that do not parse, normalized
+	// uncertain has the origins of the assignments whose inputs are not all known: they were cut, or have escapes in backquotes,
+	// which bash replaces in the inner command.
+	uncertain map[string]bool
 }
 
 // Add notes a sourced command.
-func (s *Substitutions) Add(command string) {
-	if !startsSubstitution.MatchString(command) || WithoutValues(command) == command {
+func (s *Substitutions) Add(command, origin string) {
+	if WithoutValues(command) == command {
 		return
 	}
 	inputs, isCut := inputsOf(command)
-	if text := normalized(command); isCut && len(s.cut) < maxSubstitutions && !slices.Contains(s.cut, text) {
-		s.cut = append(s.cut, text)
+	if !isCut && !startsSubstitution.MatchString(command) {
+		return
 	}
 
 	if s.inputs == nil {
 		s.inputs = map[string]bool{}
+		s.uncertain = map[string]bool{}
+	}
+	if isCut || (strings.Contains(command, "`") && strings.Contains(command, `\`)) {
+		s.uncertain[origin] = true
 	}
 	for _, input := range inputs {
-		if !onlyFormat.MatchString(command[input.start:input.end]) && len(s.inputs) < maxSubstitutions {
+		if !onlyFormat.MatchString(command[input.start:input.end]) && len(s.inputs) < maxInputs {
 			s.inputs[comparedPart(command, input)] = true
 		}
 	}
 }
 
-// Mask masks each literal input of a command that is also an input in a sourced assignment.
-func (s *Substitutions) Mask(command string) string {
-	if len(s.inputs)+len(s.cut) == 0 {
+// Mask masks each literal input of a command that is also an input in a sourced assignment. It masks all of them if the command
+// may belong to an assignment whose inputs are not all known.
+func (s *Substitutions) Mask(command, origin string) string {
+	if s.inputs == nil {
 		return command
 	}
 	inputs, _ := inputsOf(command)
 	var values []span
 	for _, input := range inputs {
-		part := comparedPart(command, input)
-		if s.isInCutAssignment(part) { // the other inputs may come after the cut
-			return withoutSpans(command, inputs)
-		}
-		if s.inputs[part] {
+		if s.uncertain[origin] || s.inputs[comparedPart(command, input)] {
 			values = append(values, input)
 		}
 	}
 	return withoutSpans(command, values)
-}
-
-func (s *Substitutions) isInCutAssignment(input string) bool {
-	hasInput := func(assignment string) bool { return strings.Contains(assignment, input) }
-	return len(input) >= minSearchedInCut && slices.ContainsFunc(s.cut, hasInput)
 }
 
 // inputsOf is like inputsIn, for a command that may have been cut.
@@ -89,12 +84,8 @@ func inputsOf(command string) (inputs []span, isCut bool) {
 	return inputs, true
 }
 
+// comparedPart returns the start of an input. It has no white space, because bash removes the tabs of a document after <<-.
 func comparedPart(command string, input span) string {
-	text := normalized(command[input.start:input.end])
+	text := strings.Join(strings.Fields(command[input.start:input.end]), "")
 	return text[:min(len(text), maxCompared)]
-}
-
-// normalized removes white space and backslashes, because bash removes the tabs of a document after <<-, and the escapes in backquotes.
-func normalized(text string) string {
-	return strings.Join(strings.Fields(strings.ReplaceAll(text, `\`, "")), "")
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
@@ -21,14 +22,15 @@ var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 // would recognise, and that the recovery never uses.
 func (t *trace) hideValues(e *event, isSourced bool) {
 	t.hidden = hiddenEcho{}
-	isOfSource := t.learnSourced(*e, isSourced)
+	origin := t.originOf(*e, isSourced)
+	mayHaveValues := t.learnSourced(*e, origin, isSourced)
 	if e.level%levelsPerScript > 0 { // a subshell may be the substitution in a value
-		if masked := t.substitutions.Mask(e.text); masked != e.text {
+		if masked := t.substitutions.Mask(e.text, origin); masked != e.text {
 			e.text = masked
 			e.expanded = ""
 		}
 	}
-	if !isOfSource {
+	if !mayHaveValues {
 		return
 	}
 
@@ -42,20 +44,33 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	e.expanded = ""
 }
 
+// originOf returns the origin of a command for password.Substitutions. In an evaluated text, the later lines of a substitution have
+// the numbers of other lines of the script. So they get the place of the assignment, until its shell runs the next command.
+func (t *trace) originOf(e event, isSourced bool) string {
+	if e.level <= t.evaluated.level {
+		t.evaluated = event{}
+	}
+	if isSourced {
+		return location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+	}
+	return cmp.Or(t.evaluated.place, e.place)
+}
+
 // learnSourced tells the masking about a command if it is in a sourced file or an evaluated text, and reports whether it is.
-func (t *trace) learnSourced(e event, isSourced bool) bool {
+func (t *trace) learnSourced(e event, origin string, isSourced bool) bool {
 	passwords := t.secrets.passwords
 	switch {
 	case isSourced:
-		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-		passwords.LearnSourced(file, e.text)
+		passwords.LearnSourced(origin, e.text)
 		if t.sourced != nil {
-			t.sourced.Store(file, true)
+			t.sourced.Store(origin, true)
 		}
 	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
 		return false
+	case origin == e.place && (strings.Contains(e.text, "$(") || strings.Contains(e.text, "`")):
+		t.evaluated = e
 	}
-	t.substitutions.Add(e.text)
+	t.substitutions.Add(e.text, origin)
 	return true
 }
 

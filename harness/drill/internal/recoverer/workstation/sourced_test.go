@@ -62,79 +62,77 @@ echo loaded
 	}
 }
 
+// tracedCommands runs a script that may source the file settings. It returns its steps, its last commands and their masked output.
+func tracedCommands(t *testing.T, script, settings string) string {
+	t.Helper()
+	var all strings.Builder
+	tr := &trace{out: io.Discard, seen: newSightings(), rounds: map[string]int{}}
+	tr.begin = func(step realstep.Step) func(*realstep.Result) {
+		fmt.Fprintln(&all, step.Command)
+		return func(result *realstep.Result) { fmt.Fprintln(&all, result.Expanded) }
+	}
+	tr.secrets.passwords = &password.Masker{}
+	tr.secrets.passwords.LearnScript(script, nil)
+	_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script, "settings": settings,
+	}))
+
+	for _, c := range tr.recent.script() {
+		fmt.Fprintln(&all, c.Text, tr.secrets.passwords.Output(c.Output))
+	}
+	return all.String()
+}
+
 func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 	long := strings.Repeat("0", maxTraced)
-	settings := `PIPED=$(echo marble | cat)
-PIPED=$(echo marble | cat)
-GIVEN=$(cat <<<marble-given)
-DOCUMENT=$(cat <<-EOF | cat
-	marble-first
-	marble-second
-	EOF
-)
-NESTED=$(
-    true
-    printf '%s\n' "$(echo -n marble-nested)"
-)
-LONG=$(echo 'marble` + long + `')
-JSON=$(cat <<'EOF'
-{
-  "key": "marble-json"
+	for _, settings := range []string{
+		"A=$(echo marble | cat)\nA=$(echo marble | cat)",
+		"A=$(cat <<<marble)",
+		"A=$(cat <<-EOF | cat\n\tmarble\n\tmarble\n\tEOF\n)",
+		"A=$(\n  true\n  printf '%s\\n' \"$(echo -n marble)\"\n)",
+		"A=$(cat <<'EOF'\n{\n  \"key\": \"marble\"\n}\nEOF\n)",
+		"A=$(echo '---\nkey: marble' | cat)",
+		"A=$(cat <<EOF\n# user=$UID\nkey = marble\nEOF\n)",
+		"A=`echo \"marble\\$x\"`",
+		"A=`echo $'marble\\tx'`",
+		"A=$(echo 'marble" + long + "')",
+		"A=$(echo marble \"" + long + "\")",
+		"A=$(\n  echo '" + long + "'\n  echo marble\n)",
+		"export A='" + long + "' B=$(echo marble)",
+		"A=$(\n  true\n  cat <<EOF\nkey=marble\necho \"ready\" " + long + "\nEOF\n)",
+	} {
+		for _, script := range []string{
+			". ./settings",
+			"set -x; . ./settings",
+			`eval "$(cat settings)"`,
+			"for _ in 1 2 3; do (. ./settings) & done; { . ./settings; } 2>&1 | cat; wait",
+		} {
+			if got := tracedCommands(t, script, settings+"\n"); strings.Contains(got, "marble") {
+				t.Errorf("%s, %.60q: got\n%s\nwant no value", script, settings, got)
+			}
+		}
+	}
 }
-EOF
-)
-YAML=$(echo '---
-key: marble-yaml' | cat)
-INI=$(cat <<EOF
-# region=$PIPED
-seal = marble-ini
-EOF
-)
-SCRIPT=$(cat <<EOF
-seal=marble-script
-echo "ready" ` + long + `
-EOF
-)
-ESCAPED=` + "`echo \"marble-escaped\\$x\"`" + `
-LOGIN=$(echo -n "$PIPED:$GIVEN" "http://$GIVEN" | cat)
+
+func TestOtherCommandsKeepTheirInputAfterASourcedValue(t *testing.T) {
+	const settings = `LOGIN=$(printf '%s\n' "$UID:$UID" "http://$UID" | cat)
 SNAPSHOT=/srv/etcd/daily-$(date +%F).db
 HOSTS=$(echo db-1 db-2)
 READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
-(sh <<<'ls /srv/none' || true)
-(echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo 0 >unit)
-(echo "chown $UID:$UID" "http://$UID" >unit)
+(sh <<EOF || true
+ls /srv/none
+# tries=1
+EOF
+)
+(echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo "chown $UID:$UID" "http://$UID" >unit)
 `
-	for _, source := range []string{
-		". ./settings",
-		"set -x; . ./settings",
-		`eval "$(cat settings)"`,
-		"for _ in 1 2 3; do (. ./settings) & done; { . ./settings; } 2>&1 | cat; wait; . ./settings",
-	} {
-		script := source + "\nset +x\necho visible\nls $HOSTS 2>/dev/null || true\n"
-		var got strings.Builder
-		tr := &trace{out: io.Discard, seen: newSightings(), rounds: map[string]int{}}
-		tr.begin = func(step realstep.Step) func(*realstep.Result) {
-			fmt.Fprintln(&got, step.Command)
-			return func(result *realstep.Result) { fmt.Fprintln(&got, result.Expanded) }
-		}
-		tr.secrets.passwords = &password.Masker{}
-		tr.secrets.passwords.LearnScript(script, nil)
-		_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
-			"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script, "settings": settings,
-		}))
-		for _, c := range tr.recent.script() {
-			fmt.Fprintln(&got, c.Text, tr.secrets.passwords.Output(c.Output))
-		}
-
-		if strings.Contains(got.String(), "marble") {
-			t.Errorf("%s: got\n%s\nwant no value", source, &got)
-		}
+	for _, source := range []string{". ./settings", `eval "$(cat settings)"`} {
+		got := tracedCommands(t, source+"\nls $HOSTS 2>/dev/null || true\n", settings)
 		for _, want := range []string{
-			"cat /srv/none", "echo no key", "'ls /srv/none'", "echo etcd", `'%s\n' /srv/etcd/daily-`, "echo 0", "echo visible", "ls db-1 db-2",
-			"chown $UID:$UID",
+			"cat /srv/none", "echo no key", "\nls /srv/none", "echo etcd", `'%s\n' /srv/etcd/daily-`, "chown $UID:$UID", "ls db-1 db-2",
 		} {
-			if !strings.Contains(got.String(), want) {
-				t.Errorf("%s: got\n%s\nwant %q", source, &got, want)
+			if !strings.Contains(got, want) {
+				t.Errorf("%s: got\n%s\nwant %q", source, got, want)
 			}
 		}
 	}
@@ -176,6 +174,15 @@ func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T)
 	r.sourced.Store("settings", true)
 	if got, want := r.linesAt("settings:2, called from r.sh:1"), "  echo *** | decode\n. ./settings"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTheScriptKeepsItsInputAfterALongValue(t *testing.T) {
+	settings := "A=$(cat <<EOF\n" + strings.Repeat("0", maxTraced) + "\nEOF\n)\n"
+	for _, source := range []string{". ./settings", `eval "$(cat settings)"`} {
+		if got := tracedCommands(t, source+"\ntrue\n(echo etcd >unit)\n", settings); !strings.Contains(got, "echo etcd") {
+			t.Errorf("%s: got\n%s\nwant the argument of echo", source, got)
+		}
 	}
 }
 

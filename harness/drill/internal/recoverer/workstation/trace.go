@@ -75,8 +75,9 @@ type trace struct {
 	secrets         secrets
 	hidden          hiddenEcho
 	substitutions   password.Substitutions
-	mayLag          bool // output may arrive after the events of later commands
-	hasOwnOutput    bool // the last command's output cannot have the rest of an earlier value
+	evaluated       event // an evaluated assignment whose substitution may be running
+	mayLag          bool  // output may arrive after the events of later commands
+	hasOwnOutput    bool  // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
