@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
@@ -13,20 +12,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
 var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 
 // hideValues removes the values from an assignment in a sourced file or an evaluated text. These often have secrets that no rule
-// would recognise, and that the recovery never uses.
-func (t *trace) hideValues(e *event, isSourced bool) {
+// would recognise, and that the recovery never uses. rest is the text of the command that does not fit into its event.
+func (t *trace) hideValues(e *event, rest string, isSourced bool) {
 	t.hidden = hiddenEcho{}
-	origin := t.originOf(*e, isSourced)
-	mayHaveValues := t.learnSourced(*e, origin, isSourced)
+	whole := e.text + rest
+	mayHaveValues := t.learnSourced(*e, isSourced)
+	if mayHaveValues {
+		t.substitutions.Add(whole)
+	}
 	if e.level%levelsPerScript > 0 { // a subshell may be the substitution in a value
-		if masked := t.substitutions.Mask(e.text, origin); masked != e.text {
-			e.text = masked
+		if masked := t.substitutions.Mask(whole); masked != whole {
+			whole = masked
+			e.text = words.Clip(masked, maxTraced)
 			e.expanded = ""
 		}
 	}
@@ -34,8 +38,10 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 		return
 	}
 
-	runsProgram := shellscan.Runs(e.text) && !usesOnlyValues.MatchString(e.text)
-	e.text = password.WithoutValues(e.text)
+	runsProgram := shellscan.Runs(whole) && !usesOnlyValues.MatchString(whole)
+	if masked := password.WithoutValues(whole); masked != whole {
+		e.text = words.Clip(masked, maxTraced)
+	}
 	if runsProgram { // its output may have an error
 		e.expanded = password.WithoutValues(e.expanded)
 		return
@@ -44,33 +50,18 @@ func (t *trace) hideValues(e *event, isSourced bool) {
 	e.expanded = ""
 }
 
-// originOf returns the origin of a command for password.Substitutions. In an evaluated text, the later lines of a substitution have
-// the numbers of other lines of the script. So they get the place of the assignment, until its shell runs the next command.
-func (t *trace) originOf(e event, isSourced bool) string {
-	if e.level <= t.evaluated.level {
-		t.evaluated = event{}
-	}
-	if isSourced {
-		return location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-	}
-	return cmp.Or(t.evaluated.place, e.place)
-}
-
 // learnSourced tells the masking about a command if it is in a sourced file or an evaluated text, and reports whether it is.
-func (t *trace) learnSourced(e event, origin string, isSourced bool) bool {
+func (t *trace) learnSourced(e event, isSourced bool) bool {
 	passwords := t.secrets.passwords
-	switch {
-	case isSourced:
-		passwords.LearnSourced(origin, e.text)
-		if t.sourced != nil {
-			t.sourced.Store(origin, true)
-		}
-	case passwords == nil || !passwords.LearnIfEvaluated(e.text):
-		return false
-	case origin == e.place && (strings.Contains(e.text, "$(") || strings.Contains(e.text, "`")):
-		t.evaluated = e
+	if !isSourced {
+		return passwords != nil && passwords.LearnIfEvaluated(e.text)
 	}
-	t.substitutions.Add(e.text, origin)
+
+	file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+	passwords.LearnSourced(file, e.text)
+	if t.sourced != nil {
+		t.sourced.Store(file, true)
+	}
 	return true
 }
 

@@ -98,6 +98,8 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"A=$(echo 'marble" + long + "')",
 		"A=$(echo marble \"" + long + "\")",
 		"A=$(\n  echo '" + long + "'\n  echo marble\n)",
+		"A=$(\n  b=$(true)\n  echo marble | cat\n  echo '" + long + long + "'\n)",
+		"export A=" + long + " B=$(echo marble)",
 		"export A='" + long + "' B=$(echo marble)",
 		"A=$(\n  true\n  cat <<EOF\nkey=marble\necho \"ready\" " + long + "\nEOF\n)",
 	} {
@@ -115,10 +117,11 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 }
 
 func TestOtherCommandsKeepTheirInputAfterASourcedValue(t *testing.T) {
-	const settings = `LOGIN=$(printf '%s\n' "$UID:$UID" "http://$UID" | cat)
+	settings := `LOGIN=$(printf '%s\n' "$UID:$UID" "http://$UID" | cat)
 SNAPSHOT=/srv/etcd/daily-$(date +%F).db
 HOSTS=$(echo db-1 db-2)
 READ=$(cat /srv/none 2>/dev/null || echo no key >&2)
+LONG=$(echo 'etcd` + strings.Repeat("0", maxTraced) + `')
 (sh <<EOF || true
 ls /srv/none
 # tries=1
@@ -127,9 +130,10 @@ EOF
 (echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo "chown $UID:$UID" "http://$UID" >unit)
 `
 	for _, source := range []string{". ./settings", `eval "$(cat settings)"`} {
-		got := tracedCommands(t, source+"\nls $HOSTS 2>/dev/null || true\n", settings)
+		got := tracedCommands(t, source+"\n(echo own >unit)\nls $HOSTS 2>/dev/null || true\n", settings)
 		for _, want := range []string{
 			"cat /srv/none", "echo no key", "\nls /srv/none", "echo etcd", `'%s\n' /srv/etcd/daily-`, "chown $UID:$UID", "ls db-1 db-2",
+			"echo own",
 		} {
 			if !strings.Contains(got, want) {
 				t.Errorf("%s: got\n%s\nwant %q", source, got, want)
@@ -174,15 +178,6 @@ func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T)
 	r.sourced.Store("settings", true)
 	if got, want := r.linesAt("settings:2, called from r.sh:1"), "  echo *** | decode\n. ./settings"; got != want {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestTheScriptKeepsItsInputAfterALongValue(t *testing.T) {
-	settings := "A=$(cat <<EOF\n" + strings.Repeat("0", maxTraced) + "\nEOF\n)\n"
-	for _, source := range []string{". ./settings", `eval "$(cat settings)"`} {
-		if got := tracedCommands(t, source+"\ntrue\n(echo etcd >unit)\n", settings); !strings.Contains(got, "echo etcd") {
-			t.Errorf("%s: got\n%s\nwant the argument of echo", source, got)
-		}
 	}
 }
 

@@ -75,9 +75,9 @@ type trace struct {
 	secrets         secrets
 	hidden          hiddenEcho
 	substitutions   password.Substitutions
-	evaluated       event // an evaluated assignment whose substitution may be running
-	mayLag          bool  // output may arrive after the events of later commands
-	hasOwnOutput    bool  // the last command's output cannot have the rest of an earlier value
+	rests           map[string][]string // of the long command that each process is sending
+	mayLag          bool                // output may arrive after the events of later commands
+	hasOwnOutput    bool                // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -152,17 +152,25 @@ func (t *trace) trapAt() time.Duration {
 }
 
 // event handles the fields of a trace line: kind, the last command's exit statuses, level, file and line, flags and command.
-// For the kinds Lack and Probe, the last three fields are the missing dependency's kind, name and arguments.
+// For the kinds Lack and Probe, the last three fields are the missing dependency's kind, name and arguments. A long
+// command follows lines of the kind "rest", with the text that does not fit. Their kinds end with the ID of the sending process.
 func (t *trace) event(fields []string) {
 	if len(fields) < 6 {
 		return
 	}
-	kind := fields[0]
+	kind, sender, _ := strings.Cut(fields[0], " ")
 	if kind == string(realstep.Lack) || kind == string(realstep.Probe) {
 		s := t.sighting(harness.LackKind(fields[3]), fields[4])
 		s.Args = fields[5]
 		s.Probe = kind == string(realstep.Probe)
 		t.seen.add(s)
+		return
+	}
+	if kind == "rest" {
+		if t.rests == nil {
+			t.rests = map[string][]string{}
+		}
+		t.rests[sender] = append(t.rests[sender], strings.ReplaceAll(fields[5], newline, "\n"))
 		return
 	}
 	before := parseStatuses(fields[1])
@@ -174,7 +182,8 @@ func (t *trace) event(fields []string) {
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
 	e.level, _ = strconv.Atoi(fields[2])
-	t.hideValues(&e, strings.Contains(flags, "s"))
+	t.hideValues(&e, strings.Join(t.rests[sender], ""), strings.Contains(flags, "s"))
+	delete(t.rests, sender)
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {
 		t.noteExit(e.process(), before)

@@ -55,11 +55,22 @@ __firedrill_trace() {
     case $BASH_COMMAND in
         *\$[[:upper:]]* | *\$\{[[:upper:]!]*) __firedrill_unset "$2" ;;
     esac
-    __firedrill_send command "$__firedrill_statuses" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
+    local __kind=command
+    [[ -z ${BASH_COMMAND:900:1} ]] || __firedrill_send_rest
+    __firedrill_send "$__kind" "$__firedrill_statuses" "$place" "$flags" "$BASH_COMMAND" "$__firedrill_values" && [[ -z $FIREDRILL_BASTION$FIREDRILL_JOB ]] && builtin read -r -u 250 frame
     case ${words[*]:0:3} in
         *' -'* | 'type '* | 'hash '* | 'which '* | [/\"$]*) __firedrill_find_needs "$2" ;;
     esac
     return 0
+}
+
+# __firedrill_send_rest sends the text of a long command that does not fit into its event. A value may be anywhere in it: see sourced.go.
+__firedrill_send_rest() {
+    local __at __length=${#BASH_COMMAND}
+    __kind+=" $BASHPID"
+    for ((__at = 900; __at < __length; __at += 900)); do
+        __firedrill_send "rest $BASHPID" '' '' '' "${BASH_COMMAND:__at:900}"
+    done
 }
 
 # __firedrill_find_place sets the caller's place, and keeps it for the next command with this call stack.
