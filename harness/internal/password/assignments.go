@@ -31,7 +31,7 @@ var (
 func WithoutValues(script string) string {
 	script = commentedAssignment.ReplaceAllString(script, "${1}"+mask)
 	tree, err := shellscan.Parse("", script)
-	if err != nil { // a trace cuts a long command
+	if err != nil { // it was cut, or only bash accepts it
 		return firstAssignment.ReplaceAllString(script, "${1}"+mask)
 	}
 

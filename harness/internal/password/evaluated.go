@@ -8,7 +8,8 @@ import (
 )
 
 var (
-	nameAndEquals = lazyregexp.New(`\w+=`)
+	startsWithAssignment = lazyregexp.New(`^[ \t]*` + beforeValue)
+	nameAndEquals        = lazyregexp.New(`\w+=`)
 	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace usually has that text
 	// unchanged, but bash reformats an array.
 	assignmentWord = lazyregexp.New(`(?s)(\w+=)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
@@ -59,7 +60,7 @@ func (s *scriptAssignments) hasAllOf(command string) bool {
 // show that, but none of the user's scripts has its assignment.
 func (m *Masker) LearnIfEvaluated(command string) bool {
 	m.mu.Lock()
-	isEvaluated := m.unquoted.unread[evaluatedText] && envLine.MatchString(command) && !m.unquoted.scripts.hasAllOf(command)
+	isEvaluated := m.unquoted.unread[evaluatedText] && startsWithAssignment.MatchString(command) && !m.unquoted.scripts.hasAllOf(command)
 	m.mu.Unlock()
 	if isEvaluated {
 		m.LearnSourced(evaluatedText, command)

@@ -2,6 +2,8 @@ package password
 
 import (
 	"slices"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
@@ -19,7 +21,8 @@ var (
 // does not show where such a command comes from, and mixes it with those of other processes. So it is recognised by its literal
 // input. The zero value is ready to use.
 type Substitutions struct {
-	inputs map[string]bool // as comparedText returns them
+	inputs   map[string]bool // as comparedText returns them
+	unparsed []string        // likewise, the assignments that only bash accepts, as with an array's key [10.0.0.1]
 }
 
 // Add notes a sourced command.
@@ -27,33 +30,52 @@ func (s *Substitutions) Add(command string) {
 	if !startsSubstitution.MatchString(command) || WithoutValues(command) == command {
 		return
 	}
+	inputs, err := inputsOf(command)
+	if text := comparedText(command); err != nil && !slices.Contains(s.unparsed, text) {
+		s.unparsed = append(s.unparsed, text)
+	}
 	if s.inputs == nil {
 		s.inputs = map[string]bool{}
 	}
-	for _, input := range inputsOf(command) {
-		if !onlyFormat.MatchString(command[input.start:input.end]) {
-			s.inputs[comparedText(command, input)] = true
-		}
+	for _, input := range inputs {
+		s.inputs[comparedText(command[input.start:input.end])] = true
 	}
 }
 
 // Mask masks each literal input of a command that is also an input in a sourced assignment.
 func (s *Substitutions) Mask(command string) string {
-	if len(s.inputs) == 0 {
+	if len(s.inputs)+len(s.unparsed) == 0 {
 		return command
 	}
-	isOther := func(input span) bool { return !s.inputs[comparedText(command, input)] }
-	return withoutSpans(command, slices.DeleteFunc(inputsOf(command), isOther))
+	inputs, _ := inputsOf(command) // a simple command that does not parse has no known input
+	isOther := func(input span) bool { return !s.has(comparedText(command[input.start:input.end])) }
+	return withoutSpans(command, slices.DeleteFunc(inputs, isOther))
 }
 
-func inputsOf(command string) []span {
-	tree, err := shellscan.Parse("", command)
+func (s *Substitutions) has(input string) bool {
+	return s.inputs[input] || slices.ContainsFunc(s.unparsed, func(assignment string) bool { return strings.Contains(assignment, input) })
+}
+
+// inputsOf is like inputsIn for the text of a command. It omits the inputs that are onlyFormat.
+func inputsOf(command string) ([]span, error) {
+	tree, err := shellscan.Parse("", withoutInvalidBytes(command))
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	return slices.DeleteFunc(inputsIn(tree), func(s span) bool { return s.start >= s.end })
+	return slices.DeleteFunc(inputsIn(tree), func(s span) bool {
+		return s.start >= s.end || onlyFormat.MatchString(command[s.start:s.end])
+	}), nil
 }
 
-func comparedText(command string, input span) string {
-	return spaceOrEscape.ReplaceAllString(command[input.start:input.end], "")
+// withoutInvalidBytes replaces each byte that is not UTF-8, which the parser rejects. The offsets stay the same.
+func withoutInvalidBytes(text string) string {
+	valid := []byte(text)
+	for i, r := range text {
+		if r == utf8.RuneError && !strings.HasPrefix(text[i:], string(utf8.RuneError)) {
+			valid[i] = '_'
+		}
+	}
+	return string(valid)
 }
+
+func comparedText(text string) string { return spaceOrEscape.ReplaceAllString(text, "") }

@@ -100,6 +100,9 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"A=$(\n  echo '" + long + "'\n  echo marble\n)",
 		"A=$(\n  b=$(true)\n  echo marble | cat\n  echo '" + long + long + "'\n)",
 		"export A=" + long + " B=$(echo marble)",
+		"declare -A A=([10.0.0.1]=$(echo marble | cat))",
+		"A=$(cat <<EOF\n# caf\xe9\nmarble\nEOF\n)",
+		"A=$(echo '" + strings.Repeat(long, 70) + "marble')",
 		"export A='" + long + "' B=$(echo marble)",
 		"A=$(\n  true\n  cat <<EOF\nkey=marble\necho \"ready\" " + long + "\nEOF\n)",
 	} {
@@ -109,8 +112,8 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 			`eval "$(cat settings)"`,
 			"for _ in 1 2 3; do (. ./settings) & done; { . ./settings; } 2>&1 | cat; wait",
 		} {
-			if got := tracedCommands(t, script, settings+"\n"); strings.Contains(got, "marble") {
-				t.Errorf("%s, %.60q: got\n%s\nwant no value", script, settings, got)
+			if got := tracedCommands(t, script, settings+"\n"); strings.Contains(got, "marble") || !strings.Contains(got, "***") {
+				t.Errorf("%s, %.60q: got\n%s\nwant a mask for the value", script, settings, got)
 			}
 		}
 	}
@@ -178,6 +181,16 @@ func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T)
 	r.sourced.Store("settings", true)
 	if got, want := r.linesAt("settings:2, called from r.sh:1"), "  echo *** | decode\n. ./settings"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAScriptGoesOnIfItsTraceHasNoReader(t *testing.T) {
+	script := "set -eE; trap 'exit 9' ERR\n: " + strings.Repeat("0", 2*maxTraced) + "\n[ -f none ] || echo end\n"
+	got := inBash(t, "exec 250</dev/null 251>&1 2>&1; FIREDRILL_TRACER=none BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script,
+	})
+	if got != "end\n" {
+		t.Errorf("got %q, want only the script's output", got)
 	}
 }
 

@@ -75,7 +75,7 @@ type trace struct {
 	secrets         secrets
 	hidden          hiddenEcho
 	substitutions   password.Substitutions
-	rests           map[string][]string // of the long command that each process is sending
+	rests           map[string][]string // the parts of a long command, by the ID of the process that sends them
 	mayLag          bool                // output may arrive after the events of later commands
 	hasOwnOutput    bool                // the last command's output cannot have the rest of an earlier value
 }
@@ -153,7 +153,7 @@ func (t *trace) trapAt() time.Duration {
 
 // event handles the fields of a trace line: kind, the last command's exit statuses, level, file and line, flags and command.
 // For the kinds Lack and Probe, the last three fields are the missing dependency's kind, name and arguments. A long
-// command follows lines of the kind "rest", with the text that does not fit. Their kinds end with the ID of the sending process.
+// command follows lines of the kind "rest", with the text that does not fit. In all of these lines, a process ID follows the kind.
 func (t *trace) event(fields []string) {
 	if len(fields) < 6 {
 		return

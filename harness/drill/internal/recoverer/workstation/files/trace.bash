@@ -28,7 +28,7 @@ __firedrill_trace() {
     place+=${FIREDRILL_CALLER:+$'\035'$FIREDRILL_CALLER}
     # A trap, and the entry to a function, repeat the last command.
     if [[ $BASH_COMMAND == "$__firedrill_command" && $place != "$__firedrill_place" ]]; then
-        __firedrill_send again "$__firedrill_statuses" '' "${FIREDRILL_JOB:+b$BASHPID}" ''
+        __firedrill_send again "$__firedrill_statuses" '' "${FIREDRILL_JOB:+b$BASHPID}" '' || builtin :
         return 0
     fi
     __firedrill_command=$BASH_COMMAND __firedrill_place=$place
@@ -66,10 +66,14 @@ __firedrill_trace() {
 
 # __firedrill_send_rest sends the text of a long command that does not fit into its event. A value may be anywhere in it: see sourced.go.
 __firedrill_send_rest() {
-    local __at __length=${#BASH_COMMAND}
+    local __rest=${BASH_COMMAND:900} __block
     __kind+=" $BASHPID"
-    for ((__at = 900; __at < __length; __at += 900)); do
-        __firedrill_send "rest $BASHPID" '' '' '' "${BASH_COMMAND:__at:900}"
+    while [[ -n $__rest ]]; do # in blocks, because bash reads all of a text to take a part of it
+        __block=${__rest:0:27000} __rest=${__rest:27000}
+        while [[ -n $__block ]]; do
+            __firedrill_send "rest $BASHPID" '' '' '' "$__block" || return 0
+            __block=${__block:900}
+        done
     done
 }
 
@@ -198,7 +202,7 @@ __firedrill_needs() {
     __word=${__word%% *}
     [[ -z $__word || $__word == *[\$\`*]* || -e $__word || ($1 == lack && $__word != */*) ]] && return
     [[ $2 == program ]] && builtin command -v -- "$__word" >/dev/null && return
-    __firedrill_send "$1" 0 "$2" "${__word:0:200}" ''
+    __firedrill_send "$1" 0 "$2" "${__word:0:200}" '' || return 0
 }
 
 # __firedrill_read_pipes FILE keeps each line, with the line before it, if one of them has a "|". Reading the file for each command
