@@ -14,7 +14,7 @@ import (
 const (
 	// assignmentStart matches NAME=, NAME+= and NAME[INDEX]=.
 	assignmentStart = `\w+(?:\[[^=\n]*\])?\+?=`
-	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+-?\w+)*[ \t]+)?["']?` + assignmentStart
+	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+[-+\w]+)*[ \t]+)?["']?` + assignmentStart
 	// beforeOtherValue matches the start of a default, of the input of read, and of the arguments of printf -v.
 	beforeOtherValue = `: "?\$\{\w+:?=|(?:read|mapfile|readarray) [^<\n]*<<+|printf -v \w+ `
 )

@@ -9,10 +9,10 @@ import (
 
 var (
 	startsWithAssignment = lazyregexp.New(`^[ \t]*` + beforeValue)
-	nameAndEquals        = lazyregexp.New(`\w+=`)
+	nameAndEquals        = lazyregexp.New(assignmentStart)
 	// assignmentWord captures NAME=, and matches its value up to an unquoted blank or operator. A trace usually has that text
 	// unchanged, but bash reformats an array.
-	assignmentWord = lazyregexp.New(`(?s)(\w+=)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
+	assignmentWord = lazyregexp.New(`(?s)(` + assignmentStart + `)(?:\(.*|(?:"(?:\\.|[^"\\])*"?|'[^']*'?|\\.|[^\s;&|()<>"'\\])*)`)
 	// endOfWord matches what follows an assignmentWord in a script. A quote may end the code of `sh -c` or of a trap.
 	endOfWord = lazyregexp.New("^(?:$|[\\s;&|()<>\"'`])")
 	// withoutLiterals matches an assignment in the trace of a job, which has only the variables and the programs of a value.

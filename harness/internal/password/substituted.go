@@ -42,12 +42,17 @@ func (s *Substitutions) Add(command string) {
 	}
 }
 
-// Mask masks each literal input of a command that is also an input in a sourced assignment.
+// Mask masks each literal input of a command that is also an input in a sourced assignment, or is any part of one that does
+// not parse.
 func (s *Substitutions) Mask(command string) string {
 	if len(s.inputs)+len(s.unparsed) == 0 {
 		return command
 	}
-	inputs, _ := inputsOf(command) // a simple command that does not parse has no known input
+	inputs, err := inputsOf(command)
+	if err != nil && s.has(comparedText(command)) {
+		program, _, _ := strings.Cut(command, " ")
+		return WithoutValues(program) + " " + mask
+	}
 	isOther := func(input span) bool { return !s.has(comparedText(command[input.start:input.end])) }
 	return withoutSpans(command, slices.DeleteFunc(inputs, isOther))
 }
@@ -56,7 +61,7 @@ func (s *Substitutions) has(input string) bool {
 	return s.inputs[input] || slices.ContainsFunc(s.unparsed, func(assignment string) bool { return strings.Contains(assignment, input) })
 }
 
-// inputsOf is like inputsIn for the text of a command. It omits the inputs that are onlyFormat.
+// inputsOf is like inputsIn for the text of a command. It omits the inputs that match onlyFormat.
 func inputsOf(command string) ([]span, error) {
 	tree, err := shellscan.Parse("", withoutInvalidBytes(command))
 	if err != nil {

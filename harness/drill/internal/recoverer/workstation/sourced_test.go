@@ -103,6 +103,9 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"declare -A A=([10.0.0.1]=$(echo marble | cat))",
 		"A=$(cat <<EOF\n# caf\xe9\nmarble\nEOF\n)",
 		"A=$(echo '" + strings.Repeat(long, 70) + "marble')",
+		"declare -- A=$(echo marble)",
+		"A+=$(echo marble)\nB[0]=$(echo marble-element)",
+		"declare -A H; A=$(echo \"${H[10.0.0.1]}:marble\" | cat)",
 		"export A='" + long + "' B=$(echo marble)",
 		"A=$(\n  true\n  cat <<EOF\nkey=marble\necho \"ready\" " + long + "\nEOF\n)",
 	} {
