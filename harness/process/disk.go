@@ -143,8 +143,14 @@ func installAgent(root, programs string) error {
 	}
 	defer dir.Close()
 	agent := filepath.Join(programs, agentFile)
-	if err := unix.Linkat(unix.AT_FDCWD, agent, int(dir.Fd()), agentFile, 0); err != nil {
-		return &os.LinkError{Op: "link", Old: agent, New: filepath.Join(root, agentPath), Err: err}
+	if unix.Linkat(unix.AT_FDCWD, agent, int(dir.Fd()), agentFile, 0) == nil {
+		return nil
+	}
+
+	// fuse-overlayfs 1.10 sometimes refuses a link while other hosts remove theirs.
+	// A path through the descriptor follows no symlink in the host's root directory.
+	if err := copyProgram(agent, fmt.Sprintf("/proc/self/fd/%d/%s", dir.Fd(), agentFile)); err != nil {
+		return fmt.Errorf("copy to %s: %w", filepath.Join(root, agentPath), err)
 	}
 	return nil
 }
