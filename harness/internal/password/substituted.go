@@ -12,7 +12,7 @@ import (
 var (
 	startsSubstitution = lazyregexp.New("[$<]\\(|`")
 	// onlyFormat matches an option, a format or a separator, which many commands have.
-	onlyFormat = lazyregexp.New(`^\s*(?:-[neE]+|(?:%s|\\n|\W){0,3})\s*$`)
+	onlyFormat = lazyregexp.New(`^\s*(?:-[neE]+|(?:%s|\\n|[[:punct:]\s]){0,3})\s*$`)
 	// spaceOrEscape matches what bash may change in the inner command: the tabs of a document after <<-, and escapes in backquotes.
 	spaceOrEscape = lazyregexp.New(`\s|\\[nrt]?`)
 )

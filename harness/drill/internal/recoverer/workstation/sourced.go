@@ -42,7 +42,8 @@ func (t *trace) hideValues(e *event, rest string, isSourced bool) {
 	if masked := password.WithoutValues(whole); masked != whole {
 		e.text = words.Clip(masked, maxTraced)
 	}
-	if runsProgram { // its output may have an error
+	e.text = password.WithoutValues(e.text) // the cut may have left an assignment without its program
+	if runsProgram {                        // its output may have an error
 		e.expanded = password.WithoutValues(e.expanded)
 		return
 	}

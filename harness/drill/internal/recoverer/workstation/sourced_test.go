@@ -122,6 +122,19 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 	}
 }
 
+func TestAShortValueOutsideOfASCIIIsNotTakenForASeparator(t *testing.T) {
+	if got := tracedCommands(t, ". ./settings", "A=$(echo 'äöü' | cat)\n"); strings.Contains(got, "äöü") {
+		t.Errorf("got\n%s\nwant no value", got)
+	}
+}
+
+func TestALongValueBeforeAProgramIsNotTraced(t *testing.T) {
+	got := tracedCommands(t, ". ./settings", "A='marble"+strings.Repeat("0", maxTraced)+"' ls >/dev/null\n")
+	if strings.Contains(got, "marble") || !strings.Contains(got, "A=***") {
+		t.Errorf("got\n%s\nwant the name without its value", got)
+	}
+}
+
 func TestOtherCommandsKeepTheirInputAfterASourcedValue(t *testing.T) {
 	settings := `LOGIN=$(printf '%s\n' "$UID:$UID" "http://$UID" | cat)
 SNAPSHOT=/srv/etcd/daily-$(date +%F).db
