@@ -57,13 +57,22 @@ func (s *scriptAssignments) hasAllOf(command string) bool {
 }
 
 // LearnIfEvaluated is LearnSourced for a command that may come from `eval "$(…)"`, and reports whether it does. A trace does not
-// show that, but none of the user's scripts has its assignment.
+// show that, but the command assigns a value that none of the user's scripts has.
 func (m *Masker) LearnIfEvaluated(command string) bool {
 	m.mu.Lock()
-	isEvaluated := m.unquoted.unread[evaluatedText] && startsWithAssignment.MatchString(command) && !m.unquoted.scripts.hasAllOf(command)
+	isEvaluated := m.unquoted.unread[evaluatedText] && m.unquoted.hasForeignValue(command)
 	m.mu.Unlock()
 	if isEvaluated {
 		m.LearnSourced(evaluatedText, command)
 	}
 	return isEvaluated
+}
+
+// hasForeignValue reports whether a command assigns a value, and is in none of the user's scripts. For a command such as read,
+// which bash may have reformatted, only the words are compared.
+func (u *unquotedFiles) hasForeignValue(command string) bool {
+	if startsWithAssignment.MatchString(command) && !u.scripts.hasAllOf(command) {
+		return true
+	}
+	return u.isForeign(command) && WithoutValues(command) != command
 }

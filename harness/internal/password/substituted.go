@@ -13,8 +13,8 @@ var (
 	startsSubstitution = lazyregexp.New("[$<]\\(|`")
 	// onlyFormat matches an option, a format or a separator, which many commands have.
 	onlyFormat = lazyregexp.New(`^\s*(?:-[neE]+|(?:%s|\\n|[[:punct:]\s]){0,3})\s*$`)
-	// spaceOrEscape matches what bash may change in the inner command: the tabs of a document after <<-, and escapes in backquotes.
-	spaceOrEscape = lazyregexp.New(`\s|\\[nrt]?`)
+	// spaceOrBackslash matches what bash may change in the inner command: the tabs of a document after <<-, and backslashes in backquotes.
+	spaceOrBackslash = lazyregexp.New(`[\s\\]`)
 )
 
 // Substitutions masks the commands that run in the value of a sourced assignment, such as the echo in NAME=$(echo VALUE). A trace
@@ -23,6 +23,9 @@ var (
 type Substitutions struct {
 	inputs   map[string]bool // as comparedText returns them
 	unparsed []string        // likewise, the assignments that only bash accepts, as with an array's key [10.0.0.1]
+	// hasEscapes is true after an input such as $'\x41' in backquotes. The inner command has it decoded and in single quotes, so
+	// from then on any input in single quotes may be a value.
+	hasEscapes bool
 }
 
 // Add notes a sourced command.
@@ -38,7 +41,9 @@ func (s *Substitutions) Add(command string) {
 		s.inputs = map[string]bool{}
 	}
 	for _, input := range inputs {
-		s.inputs[comparedText(command[input.start:input.end])] = true
+		text := command[input.start:input.end]
+		s.inputs[comparedText(text)] = true
+		s.hasEscapes = s.hasEscapes || (strings.HasSuffix(command[:input.start], "$'") && strings.Contains(text, `\`))
 	}
 }
 
@@ -53,7 +58,10 @@ func (s *Substitutions) Mask(command string) string {
 		program, _, _ := strings.Cut(command, " ")
 		return WithoutValues(program) + " " + mask
 	}
-	isOther := func(input span) bool { return !s.has(comparedText(command[input.start:input.end])) }
+	isOther := func(input span) bool {
+		mayBeDecoded := s.hasEscapes && strings.HasSuffix(command[:input.start], "'")
+		return !mayBeDecoded && !s.has(comparedText(command[input.start:input.end]))
+	}
 	return withoutSpans(command, slices.DeleteFunc(inputs, isOther))
 }
 
@@ -83,4 +91,4 @@ func withoutInvalidBytes(text string) string {
 	return string(valid)
 }
 
-func comparedText(text string) string { return spaceOrEscape.ReplaceAllString(text, "") }
+func comparedText(text string) string { return spaceOrBackslash.ReplaceAllString(text, "") }

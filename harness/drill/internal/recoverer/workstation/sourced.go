@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
@@ -15,18 +16,39 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ -n "$NAME" ].
-var usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
+var (
+	// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ "$NAME" = none ].
+	usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
+	// checksIfSet matches those of them that only ask whether a variable has a value, such as : "${NAME:?}" and [ -n "$NAME" ].
+	checksIfSet = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |"?\$\S+( \])?$))`)
+)
+
+// origin says where a command is written.
+type origin int
+
+const (
+	inScript          origin = iota // in the script that runs, or in a block of a Markdown runbook
+	inSettings                      // in an evaluated text, or in a sourced file outside of its functions
+	inSourcedFunction               // in a function of a sourced file, or in one that the script has inherited
+)
+
+// originOf returns the origin that the flags of an event show. They do not show an evaluated text.
+func originOf(flags string) origin {
+	switch {
+	case strings.Contains(flags, "s"):
+		return inSettings
+	case strings.Contains(flags, "l"):
+		return inSourcedFunction
+	}
+	return inScript
+}
 
 // hideValues removes the values from an assignment in a sourced file or an evaluated text. These often have secrets that no rule
 // would recognise, and that the recovery never uses. rest is the text of the command that does not fit into its event.
-func (t *trace) hideValues(e *event, rest string, isSourced bool) {
+func (t *trace) hideValues(e *event, rest string, from origin) {
 	t.hidden = hiddenEcho{}
 	whole := e.text + rest
-	mayHaveValues := t.learnSourced(*e, isSourced)
-	if mayHaveValues {
-		t.substitutions.Add(whole)
-	}
+	from = t.learnSourced(*e, whole, from)
 	if e.level%levelsPerScript > 0 { // a subshell may be the substitution in a value
 		if masked := t.substitutions.Mask(whole); masked != whole {
 			whole = masked
@@ -34,36 +56,49 @@ func (t *trace) hideValues(e *event, rest string, isSourced bool) {
 			e.expanded = ""
 		}
 	}
-	if !mayHaveValues {
+	if from == inScript {
 		return
+	}
+
+	masked := password.WithoutValues(whole)
+	if masked != whole {
+		e.text = words.Clip(masked, maxTraced)
+	}
+	e.expanded = password.WithoutValues(e.expanded)
+	if from == inSettings {
+		e.text = password.WithoutValues(e.text) // the cut may have left an assignment without its program
+	} else if masked == whole {
+		return // a function may do the recovery, so its tests show what they compare
 	}
 
 	runsProgram := shellscan.Runs(whole) && !usesOnlyValues.MatchString(whole)
-	if masked := password.WithoutValues(whole); masked != whole {
-		e.text = words.Clip(masked, maxTraced)
+	if !runsProgram { // a program's output may have an error
+		t.hidden.command = e.text
+		e.expanded = ""
 	}
-	e.text = password.WithoutValues(e.text) // the cut may have left an assignment without its program
-	if runsProgram {                        // its output may have an error
-		e.expanded = password.WithoutValues(e.expanded)
-		return
-	}
-	t.hidden.command = e.text
-	e.expanded = ""
 }
 
-// learnSourced tells the masking about a command if it is in a sourced file or an evaluated text, and reports whether it is.
-func (t *trace) learnSourced(e event, isSourced bool) bool {
+// learnSourced tells the masking about a command if it is in a sourced file or an evaluated text. It returns the command's origin,
+// which it corrects for an evaluated text.
+func (t *trace) learnSourced(e event, whole string, from origin) origin {
 	passwords := t.secrets.passwords
-	if !isSourced {
-		return passwords != nil && passwords.LearnIfEvaluated(e.text)
+	if from != inScript {
+		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
+		if t.sourced != nil {
+			t.sourced.Store(file, true)
+		}
+		if from == inSettings {
+			passwords.LearnSourced(file, e.text)
+		}
+	}
+	if from != inSettings && passwords != nil && passwords.LearnIfEvaluated(whole) {
+		from = inSettings
 	}
 
-	file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-	passwords.LearnSourced(file, e.text)
-	if t.sourced != nil {
-		t.sourced.Store(file, true)
+	if from != inScript {
+		t.substitutions.Add(whole)
 	}
-	return true
+	return from
 }
 
 // prepareMasking tells the masking of output about a command. If it does work, its words may be shown, and the echo of an earlier

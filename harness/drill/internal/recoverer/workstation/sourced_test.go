@@ -83,6 +83,9 @@ func tracedCommands(t *testing.T, script, settings string) string {
 	return all.String()
 }
 
+// inFunction begins a script. It sources a file that has only the function load, with the text of the file settings.
+const inFunction = "{ echo 'load() {'; cat settings; echo '}'; } >library; . ./library; "
+
 func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 	long := strings.Repeat("0", maxTraced)
 	for _, settings := range []string{
@@ -95,6 +98,18 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"A=$(cat <<EOF\n# user=$UID\nkey = marble\nEOF\n)",
 		"A=`echo \"marble\\$x\"`",
 		"A=`echo $'marble\\tx'`",
+		"A=`echo $'marble\\x41'`",
+		"A=`echo $'it\\'s \\x6darble\\cA'`",
+		"read -r A <<<marble",
+		"IFS= builtin read -r A < <(echo marble)",
+		"mapfile A <<EOF\n" + long + "\nmarble\nEOF",
+		"printf -v A marble",
+		`eval "export A=marble"; eval "B$UID='marble'"`,
+		`eval "$(echo A=marble)"`,
+		". /dev/stdin <<<A=marble",
+		"f() { local A=marble B=$(echo marble); }; f",
+		`A=marble; : "${A:=marble}"; true`,
+		`builtin export A=marble; \declare -x "B=marble"`,
 		"A=$(echo 'marble" + long + "')",
 		"A=$(echo marble \"" + long + "\")",
 		"A=$(\n  echo '" + long + "'\n  echo marble\n)",
@@ -114,6 +129,9 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 			"set -x; . ./settings",
 			`eval "$(cat settings)"`,
 			"for _ in 1 2 3; do (. ./settings) & done; { . ./settings; } 2>&1 | cat; wait",
+			inFunction + "load",
+			inFunction + "set -x; load",
+			inFunction + "export -f load; echo load >child; bash child",
 		} {
 			if got := tracedCommands(t, script, settings+"\n"); strings.Contains(got, "marble") || !strings.Contains(got, "***") {
 				t.Errorf("%s, %.60q: got\n%s\nwant a mask for the value", script, settings, got)
@@ -148,7 +166,7 @@ EOF
 )
 (echo etcd >unit; printf '%s\n' "$SNAPSHOT" >unit; echo "chown $UID:$UID" "http://$UID" >unit)
 `
-	for _, source := range []string{". ./settings", `eval "$(cat settings)"`} {
+	for _, source := range []string{". ./settings", `eval "$(cat settings)"`, inFunction + "load"} {
 		got := tracedCommands(t, source+"\n(echo own >unit)\nls $HOSTS 2>/dev/null || true\n", settings)
 		for _, want := range []string{
 			"cat /srv/none", "echo no key", "\nls /srv/none", "echo etcd", `'%s\n' /srv/etcd/daily-`, "chown $UID:$UID", "ls db-1 db-2",
@@ -157,6 +175,66 @@ EOF
 			if !strings.Contains(got, want) {
 				t.Errorf("%s: got\n%s\nwant %q", source, got, want)
 			}
+		}
+	}
+}
+
+func TestACheckThatAVariableIsSetDoesNotStoreItsValue(t *testing.T) {
+	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; if test -z "$A"; then exit 1; fi; true`
+	for script, settings := range map[string]string{
+		". ./settings; " + checks: "A=marble\n",
+		`eval "$(cat settings)"`:  "A=marble; " + checks,
+		inFunction + "load":       "A=marble; " + checks + "\n",
+	} {
+		if got := tracedCommands(t, script, settings); strings.Contains(got, "marble") || !strings.Contains(got, `[ -n "$A" ]`) {
+			t.Errorf("%s: got\n%s\nwant the checks without the value", script, got)
+		}
+	}
+}
+
+func TestASourcedFunctionKeepsItsCommands(t *testing.T) {
+	long := "# " + strings.Repeat("0", maxTraced)
+	body := `count=2
+[ "$count" -eq 3 ]
+out=$(sh -s <<EOF
+ls -d /
+EOF
+)
+sh <<EOF
+dir=/
+ls -ld /
+` + long + `
+EOF
+LC_ALL=C ls -id /
+`
+	got := tracedCommands(t, inFunction+"load", body)
+	for _, want := range []string{"[ 2 -eq 3 ]", "\nls -d /", "\nls -ld /", "LC_ALL=C ls -id /"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got\n%s\nwant %q", got, want)
+		}
+	}
+}
+
+func TestAScriptKeepsItsOwnValuesBesideAnEvaluatedText(t *testing.T) {
+	const own = "read -r a b <<< 'one two'"
+	got := tracedCommands(t, `eval "$(cat settings)"`+"\nf() { local tries=3; }; f\n"+own, "A=marble\n")
+	if !strings.Contains(got, own) || !strings.Contains(got, "local tries=3") {
+		t.Errorf("got\n%s\nwant the script's own values", got)
+	}
+}
+
+func TestAFileWithOnlyFunctionsCountsAsSourced(t *testing.T) {
+	tr := &trace{out: io.Discard, seen: newSightings(), sourced: new(sync.Map)}
+	tr.secrets.passwords = &password.Masker{}
+	_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"),
+		"s.sh": ". ./library; own() { true; }; own; used; bash called", "called": "f() { true; }; f",
+		"library": "unused() { A=marble; }\nused() { true; }\n",
+	}))
+
+	for file, want := range map[string]bool{"library": true, "s.sh": false, "called": false} {
+		if _, got := tr.sourced.Load(file); got != want {
+			t.Errorf("%s is sourced: got %t, want %t", file, got, want)
 		}
 	}
 }

@@ -182,7 +182,7 @@ func (t *trace) event(fields []string) {
 		function: strings.Contains(flags, "f"), onInput: strings.Contains(flags, "i"), piped: strings.Contains(flags, "p"),
 	}
 	e.level, _ = strconv.Atoi(fields[2])
-	t.hideValues(&e, strings.Join(t.rests[sender], ""), strings.Contains(flags, "s"))
+	t.hideValues(&e, strings.Join(t.rests[sender], ""), originOf(flags))
 	delete(t.rests, sender)
 	e.job = strings.TrimFunc(flags, unicode.IsLetter)
 	if kind == "exit" {
@@ -268,6 +268,9 @@ func (t *trace) command(e event) bool {
 		step.Key = fmt.Sprint(t.rounds[line], " ", line)
 	} else if t.hasRunningStep(e.job) && e.level > t.last.level && e.place == t.last.place {
 		return true // it only computes an argument of the step that runs
+	}
+	if checksIfSet.MatchString(e.text) { // the value explains nothing, and it may be a secret that no program uses
+		e.expanded = ""
 	}
 	end := t.begin(step)
 	if end != nil {

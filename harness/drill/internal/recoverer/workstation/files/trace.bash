@@ -42,7 +42,11 @@ __firedrill_trace() {
     # shellcheck disable=SC2206 # it is to be split, and set -f stops globbing
     words=(${BASH_COMMAND:0:200})
     builtin declare -F -- "${words[0]}" >/dev/null && flags+=f
-    [[ ${FUNCNAME[1]} != source || ${BASH_SOURCE[2]-} == /usr/local/lib/firedrill/page ]] || flags+=s
+    if [[ ${FUNCNAME[1]} == source ]]; then # see origin in sourced.go
+        [[ ${BASH_SOURCE[2]-} == /usr/local/lib/firedrill/page ]] || flags+=s
+    elif [[ ${BASH_SOURCE[1]} != "${BASH_SOURCE[-1]}" && ${BASH_SOURCE[1]} != /usr/local/lib/firedrill/blocks/* ]]; then
+        flags+=l
+    fi
     # The script can see this change. It is needed, because a value that set -x prints is masked only after a plus sign.
     [[ $flags != *s || ${PS4-} == +* ]] || builtin printf -v PS4 '+ %s' "${PS4-}"
     case $BASH_COMMAND in # only a command with the action shellscan.Asks needs this flag

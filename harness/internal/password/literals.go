@@ -1,0 +1,155 @@
+package password
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+)
+
+// literalsIn returns the literal text in a word, including the defaults of its variables, without the quotes.
+func literalsIn(parts []syntax.WordPart) (found []span) {
+	for _, part := range parts {
+		end := int(part.End().Offset())
+		switch p := part.(type) {
+		case *syntax.Lit:
+			found = append(found, span{start: int(p.Pos().Offset()), end: end})
+		case *syntax.SglQuoted:
+			start := int(p.Pos().Offset()) + 1
+			if p.Dollar {
+				start++
+			}
+			found = append(found, span{start: start, end: end - 1})
+		case *syntax.DblQuoted:
+			found = append(found, literalsIn(p.Parts)...)
+		case *syntax.CmdSubst, *syntax.ProcSubst:
+			found = append(found, inputsIn(p)...)
+		case *syntax.ParamExp:
+			if word := substituteOf(p); word != nil {
+				found = append(found, literalsIn(word.Parts)...)
+			}
+		}
+	}
+	return found
+}
+
+// substituteOf returns the word that an expansion may yield in the place of its variable or of a part of it, or nil.
+func substituteOf(p *syntax.ParamExp) *syntax.Word {
+	operators := []syntax.ParExpOperator{syntax.DefaultUnset, syntax.DefaultUnsetOrNull, syntax.AlternateUnset, syntax.AlternateUnsetOrNull}
+	switch {
+	case p.Repl != nil:
+		return p.Repl.With
+	case p.Exp != nil && slices.Contains(operators, p.Exp.Op):
+		return p.Exp.Word
+	}
+	return nil
+}
+
+func literalsInWords(words []*syntax.Word) (found []span) {
+	for _, word := range words {
+		found = append(found, literalsIn(word.Parts)...)
+	}
+	return found
+}
+
+// inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf. It omits messages,
+// which go to standard error, and scripts for a shell.
+func inputsIn(command syntax.Node) (found []span) {
+	syntax.Walk(command, func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.Stmt:
+			if slices.ContainsFunc(n.Redirs, isToStderr) || passesScript(n) {
+				return false
+			}
+			if program, args := programOf(n); program == "echo" || program == "printf" {
+				found = append(found, literalsInWords(args)...)
+				return false
+			}
+		case *syntax.Redirect:
+			found = append(found, documentIn(n)...)
+			return !isDocument(n)
+		}
+		return true
+	})
+	return found
+}
+
+func isToStderr(redirect *syntax.Redirect) bool {
+	isOfStdout := redirect.N == nil || redirect.N.Value == "1"
+	target := redirect.Word.Lit()
+	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
+}
+
+// passesScript reports whether a command has a here-document or a here-string that a shell runs, as in `ssh HOST bash <<EOF`.
+func passesScript(command *syntax.Stmt) bool {
+	call, isSimple := command.Cmd.(*syntax.CallExpr)
+	if !isSimple || !slices.ContainsFunc(command.Redirs, isDocument) {
+		return false
+	}
+	var text strings.Builder
+	_ = syntax.NewPrinter().Print(&text, call) // writes to a strings.Builder cannot fail
+	return slices.ContainsFunc(shellscan.Calls(text.String()), func(c shellscan.Call) bool { return c.Is(shellscan.OpensShell) })
+}
+
+func isDocument(redirect *syntax.Redirect) bool {
+	return redirect.Op == syntax.WordHdoc || redirect.Hdoc != nil
+}
+
+// documentIn returns the literal text of a here-document or a here-string.
+func documentIn(redirect *syntax.Redirect) (found []span) {
+	switch {
+	case redirect.Op == syntax.WordHdoc:
+		return literalsIn(redirect.Word.Parts)
+	case redirect.Hdoc != nil:
+		end := redirect.Hdoc.End() // after the delimiter
+		delimiterLine := int(end.Offset()-end.Col()) + 1
+		for _, s := range literalsIn(redirect.Hdoc.Parts) {
+			found = append(found, span{start: s.start, end: min(s.end, delimiterLine)})
+		}
+	}
+	return found
+}
+
+// programOf returns the base name of the program that a simple command runs, and its arguments. The name is "" if it is quoted
+// or computed, and for a compound command.
+func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
+	call, ok := command.Cmd.(*syntax.CallExpr)
+	if !ok {
+		return "", nil
+	}
+	for i, word := range call.Args {
+		_, name := path.Split(strings.TrimPrefix(word.Lit(), `\`))
+		if !slices.Contains([]string{"builtin", "command", "env"}, name) && !strings.HasPrefix(name, "-") {
+			return name, call.Args[i+1:]
+		}
+	}
+	return "", nil
+}
+
+// spansFrom returns the parts of spans from an offset on.
+func spansFrom(offset int, spans []span) (found []span) {
+	for _, s := range spans {
+		if s.end > offset {
+			found = append(found, span{start: max(s.start, offset), end: s.end})
+		}
+	}
+	return found
+}
+
+// withoutSpans masks parts of a script. Each line keeps its number.
+func withoutSpans(script string, values []span) string {
+	slices.SortFunc(values, func(a, b span) int { return a.start - b.start })
+	var masked strings.Builder
+	done := 0
+	for _, v := range values {
+		if v.start < done || v.start >= v.end {
+			continue
+		}
+		masked.WriteString(script[done:v.start] + mask + strings.Repeat("\n", strings.Count(script[v.start:v.end], "\n")))
+		done = v.end
+	}
+	return masked.String() + script[done:]
+}
