@@ -13,17 +13,13 @@ import (
 const (
 	// assignmentStart matches NAME=, NAME+= and NAME[INDEX]=.
 	assignmentStart = `\w+(?:\[[^=\n]*\])?\+?=`
-	// declaration matches what may come before the name in an assignment.
-	declaration = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+[-+\w]+)*[ \t]+)?["']?`
-	beforeValue = declaration + assignmentStart
+	beforeValue     = `(?:(?:export|declare|typeset|readonly|local)(?:[ \t]+[-+\w]+)*[ \t]+)?["']?` + assignmentStart
 	// beforeOtherValue matches the start of a default, of the input of read, and of the arguments of printf -v.
 	beforeOtherValue = `: "?\$\{\w+:?=|(?:read|mapfile|readarray) [^<\n]*<<+|printf -v \w+ `
 )
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
-	// evalOfAssignment matches the arguments of eval, up to a value. The name may be computed.
-	evalOfAssignment = lazyregexp.New(`^["']?` + declaration + `[\w${}"\[\]]+\+?=`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
@@ -33,7 +29,7 @@ var (
 // an assignment that applies to one known program. Each line keeps its number.
 func WithoutValues(script string) string {
 	script = commentedAssignment.ReplaceAllString(script, "${1}"+mask)
-	tree, err := shellscan.Parse("", script)
+	tree, err := parseForOffsets(script)
 	if err != nil { // it was cut, or only bash accepts it
 		return firstAssignment.ReplaceAllString(script, "${1}"+mask)
 	}
@@ -44,7 +40,7 @@ func WithoutValues(script string) string {
 		case *syntax.Stmt:
 			values = append(values, valuesOfBuiltin(script, n)...)
 		case *syntax.CallExpr:
-			if len(n.Assigns) > 0 && !callsKnownProgram(n) { // the shell takes the second word of an unquoted value for a program
+			if len(n.Assigns) > 0 && !isKnownProgram(literalArgv(n)) { // the shell takes the second word of an unquoted value for a program
 				values = append(values, assignedLiterals(script, n.Assigns)...)
 			}
 		case *syntax.DeclClause:
@@ -72,7 +68,7 @@ func valuesOfBuiltin(script string, command *syntax.Stmt) (found []span) {
 		return inputsIn(command)
 	case "export", "declare", "typeset", "readonly", "local": // after builtin or a backslash, the parser takes it for any program
 		for _, word := range args {
-			found = append(found, valueOfWord(script, word)...)
+			found = append(found, literalsAfterEquals(script, word)...)
 		}
 	case "printf":
 		if len(args) > 2 && args[0].Lit() == "-v" {
@@ -95,37 +91,20 @@ func hasRead(command *syntax.Stmt) bool {
 	return false
 }
 
-// valueOfWord returns the literal text after the first equals sign in a word, such as "NAME=VALUE".
-func valueOfWord(script string, word *syntax.Word) []span {
-	start := int(word.Pos().Offset())
-	name, _, hasValue := strings.Cut(script[start:word.End().Offset()], "=")
-	if !hasValue {
-		return nil
-	}
-	return spansFrom(start+len(name)+1, literalsIn(word.Parts))
-}
-
-// valuesOfEval returns the literal text after NAME= in the arguments of eval, unless they also run a known program.
+// valuesOfEval returns the literal text after the first equals sign in the arguments of eval, if they have an assignment.
 func valuesOfEval(script string, args []*syntax.Word) []span {
 	if len(args) == 0 {
 		return nil
 	}
-	start := int(args[0].Pos().Offset())
-	text := script[start:args[len(args)-1].End().Offset()]
-	name := evalOfAssignment.FindString(text)
-	doesWork := func(c shellscan.Call) bool { return !c.Substituted && !c.Is(shellscan.Assigns, shellscan.Other) }
-	if name == "" || slices.ContainsFunc(shellscan.Calls("eval "+text), doesWork) {
+	text := script[args[0].Pos().Offset():args[len(args)-1].End().Offset()]
+	assigns := func(c shellscan.Call) bool {
+		hasComputedName := strings.Contains(c.Path, "=")
+		return !c.Substituted && (c.Is(shellscan.Assigns) || hasComputedName)
+	}
+	if !slices.ContainsFunc(shellscan.Calls("eval "+text), assigns) {
 		return nil
 	}
-	return spansFrom(start+len(name), literalsInWords(args))
-}
-
-func callsKnownProgram(call *syntax.CallExpr) bool {
-	var argv []string
-	for _, word := range call.Args {
-		argv = append(argv, word.Lit())
-	}
-	return isKnownProgram(argv)
+	return literalsAfterEquals(script, args...)
 }
 
 func isKnownProgram(argv []string) bool {
@@ -145,7 +124,7 @@ func assignedLiterals(script string, assignments []*syntax.Assign) (found []span
 			}
 		case a.Value == nil:
 		case a.Naked: // an option, or a quoted assignment as in export "NAME=VALUE"
-			found = append(found, valueOfWord(script, a.Value)...)
+			found = append(found, literalsAfterEquals(script, a.Value)...)
 		default:
 			found = append(found, literalsIn(a.Value.Parts)...)
 		}

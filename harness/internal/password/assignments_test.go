@@ -36,6 +36,12 @@ func TestWithoutValues(t *testing.T) {
 		"while read -r A; do ls; done <<EOF\none\nEOF": "while read -r A; do ls; done <<EOF\n***\nEOF",
 		`A=<(echo one) B=${B:+two} C=${C/a/three}`:     `A=<(echo ***) B=${B:+***} C=${C/a/***}`,
 		`"$CTL" txn <<<one`:                            `"$CTL" txn <<<one`,
+		`A=$(ssh $B "$C" sudo bash <<<ls)`:             `A=$(ssh $B "$C" sudo bash <<<ls)`,
+		`A=$(/bin/sh -s "$(echo one)" <<<ls)`:          `A=$(/bin/sh -s "$(echo ***)" <<<ls)`,
+		`A=$(sh -c 'cat' <<<one; sudo -Si <<<two)`:     `A=$(sh -c 'cat' <<<***; sudo -Si <<<***)`,
+		`eval "[ -n \"\$A\" ] || A=one; echo ok"`:      `eval "[ -n \"\$A\" ] || A=***"`,
+		"declare -A M=([10.0.0.1]=one)\nls":            "declare -A M=([10.0.0.1]=***)\nls",
+		"A=one\n# caf\xe9\nls":                         "A=***\n# caf\xe9\nls",
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,
@@ -46,8 +52,6 @@ func TestWithoutValues(t *testing.T) {
 		`eval "export A=one"; eval ${B}_C="'two'"`:     `eval "export A=***"; eval ${B}_C="***"`,
 		`eval "A=3 etcdctl get a"; eval "$B --c=d"`:    `eval "A=3 etcdctl get a"; eval "$B --c=d"`,
 		`eval "$(echo A=one)"; . <(echo B=two)`:        `eval "$(echo ***)"; . <(echo ***)`,
-		`A=$(ssh "$B" 'sudo bash' <<<ls)`:              `A=$(ssh "$B" 'sudo bash' <<<ls)`,
-		`A=$(ssh "$B" 'base64 -d' <<<one)`:             `A=$(ssh "$B" 'base64 -d' <<<***)`,
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
 			t.Errorf("%q: got %q, want %q", script, got, want)

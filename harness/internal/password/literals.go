@@ -4,11 +4,31 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
+
+// arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
+var arrayKey = lazyregexp.New(`\[[\w.:/@-]+\]`)
+
+// parseForOffsets parses shell text after replacing what only bash accepts: keys of arrays, and bytes that are not UTF-8. The
+// offsets stay the same.
+func parseForOffsets(script string) (*syntax.File, error) {
+	replaced := []byte(script)
+	for i, r := range script {
+		if r == utf8.RuneError && !strings.HasPrefix(script[i:], string(utf8.RuneError)) {
+			replaced[i] = '_'
+		}
+	}
+	for _, key := range arrayKey.FindAllStringIndex(script, -1) {
+		copy(replaced[key[0]+1:], strings.Repeat("_", key[1]-key[0]-len("[]")))
+	}
+	return shellscan.Parse("", string(replaced))
+}
 
 // literalsIn returns the literal text in a word, including the defaults of its variables, without the quotes.
 func literalsIn(parts []syntax.WordPart) (found []span) {
@@ -55,17 +75,34 @@ func literalsInWords(words []*syntax.Word) (found []span) {
 	return found
 }
 
+// literalsAfterEquals returns the literal text after the first equals sign in one or more words, such as "NAME=VALUE".
+func literalsAfterEquals(script string, words ...*syntax.Word) (found []span) {
+	start := int(words[0].Pos().Offset())
+	name, _, hasValue := strings.Cut(script[start:words[len(words)-1].End().Offset()], "=")
+	valueStart := start + len(name) + 1
+	for _, s := range literalsInWords(words) {
+		if hasValue && s.end > valueStart {
+			found = append(found, span{start: max(s.start, valueStart), end: s.end})
+		}
+	}
+	return found
+}
+
 // inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf. It omits messages,
 // which go to standard error, and scripts for a shell.
 func inputsIn(command syntax.Node) (found []span) {
 	syntax.Walk(command, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Stmt:
-			if slices.ContainsFunc(n.Redirs, isToStderr) || passesScript(n) {
+			if slices.ContainsFunc(n.Redirs, isToStderr) {
 				return false
 			}
 			if program, args := programOf(n); program == "echo" || program == "printf" {
 				found = append(found, literalsInWords(args)...)
+				return false
+			}
+			if call, isSimple := n.Cmd.(*syntax.CallExpr); isSimple && slices.ContainsFunc(n.Redirs, isDocument) && runsInput(literalArgv(call)) {
+				found = append(found, inputsIn(call)...)
 				return false
 			}
 		case *syntax.Redirect:
@@ -83,15 +120,12 @@ func isToStderr(redirect *syntax.Redirect) bool {
 	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
 }
 
-// passesScript reports whether a command has a here-document or a here-string that a shell runs, as in `ssh HOST bash <<EOF`.
-func passesScript(command *syntax.Stmt) bool {
-	call, isSimple := command.Cmd.(*syntax.CallExpr)
-	if !isSimple || !slices.ContainsFunc(command.Redirs, isDocument) {
-		return false
-	}
-	var text strings.Builder
-	_ = syntax.NewPrinter().Print(&text, call) // writes to a strings.Builder cannot fail
-	return slices.ContainsFunc(shellscan.Calls(text.String()), func(c shellscan.Call) bool { return c.Is(shellscan.OpensShell) })
+// runsInput reports whether a command starts a shell that runs its input, as `sudo bash` and `ssh HOST sh -s ARGUMENT` do.
+func runsInput(argv []string) bool {
+	shell := slices.IndexFunc(argv, func(word string) bool { return shellscan.IsShell(path.Base(word)) })
+	isOperand := func(word string) bool { return !strings.HasPrefix(word, "-") }
+	args := argv[shell+1:]
+	return shell >= 0 && (slices.Contains(args, "-s") || !slices.ContainsFunc(args, isOperand))
 }
 
 func isDocument(redirect *syntax.Redirect) bool {
@@ -129,14 +163,12 @@ func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
 	return "", nil
 }
 
-// spansFrom returns the parts of spans from an offset on.
-func spansFrom(offset int, spans []span) (found []span) {
-	for _, s := range spans {
-		if s.end > offset {
-			found = append(found, span{start: max(s.start, offset), end: s.end})
-		}
+// literalArgv returns the words of a command, with "" for one that is quoted or computed.
+func literalArgv(call *syntax.CallExpr) (argv []string) {
+	for _, word := range call.Args {
+		argv = append(argv, word.Lit())
 	}
-	return found
+	return argv
 }
 
 // withoutSpans masks parts of a script. Each line keeps its number.

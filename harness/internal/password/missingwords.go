@@ -150,6 +150,13 @@ func (m *Masker) LearnSourced(file, command string) {
 	use.learned = len(use.lines)
 }
 
+// HasSource reports whether the user's files source a file or evaluate a text.
+func (m *Masker) HasSource() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.unquoted.hasSource
+}
+
 // mayBePart reports whether a word may be a part of its value. In a sourced file, any word may be. A function and a script that runs
 // by itself are written for a shell, so there only a suspect word may be.
 func (m *Masker) mayBePart(w unassignedWord, l *unquotedLine) bool {

@@ -3,9 +3,7 @@ package password
 import (
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -22,7 +20,7 @@ var (
 // input. The zero value is ready to use.
 type Substitutions struct {
 	inputs   map[string]bool // as comparedText returns them
-	unparsed []string        // likewise, the assignments that only bash accepts, as with an array's key [10.0.0.1]
+	unparsed []string        // likewise, the assignments that only bash accepts, as with a space in an array's key
 	// hasEscapes is true after an input such as $'\x41' in backquotes. The inner command has it decoded and in single quotes, so
 	// from then on any input in single quotes may be a value.
 	hasEscapes bool
@@ -71,24 +69,13 @@ func (s *Substitutions) has(input string) bool {
 
 // inputsOf is like inputsIn for the text of a command. It omits the inputs that match onlyFormat.
 func inputsOf(command string) ([]span, error) {
-	tree, err := shellscan.Parse("", withoutInvalidBytes(command))
+	tree, err := parseForOffsets(command)
 	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(inputsIn(tree), func(s span) bool {
 		return s.start >= s.end || onlyFormat.MatchString(command[s.start:s.end])
 	}), nil
-}
-
-// withoutInvalidBytes replaces each byte that is not UTF-8, which the parser rejects. The offsets stay the same.
-func withoutInvalidBytes(text string) string {
-	valid := []byte(text)
-	for i, r := range text {
-		if r == utf8.RuneError && !strings.HasPrefix(text[i:], string(utf8.RuneError)) {
-			valid[i] = '_'
-		}
-	}
-	return string(valid)
 }
 
 func comparedText(text string) string { return spaceOrBackslash.ReplaceAllString(text, "") }

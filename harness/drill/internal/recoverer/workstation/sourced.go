@@ -16,11 +16,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
+// isSet matches a condition that only asks whether a variable has a value.
+const isSet = `(?:! )?(?:-[nz] )?\S+`
+
 var (
 	// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ "$NAME" = none ].
 	usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
-	// checksIfSet matches those of them that only ask whether a variable has a value, such as : "${NAME:?}" and [ -n "$NAME" ].
-	checksIfSet = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |"?\$\S+( \])?$))`)
+	// checksIfSet matches a command such as : "${NAME:?}" or [ -n "$NAME" ], without a redirection or another condition.
+	checksIfSet = lazyregexp.New(`^(?:: (?:"[^"]*"|[^"<>])*|(?:test|\[\[?) ` + isSet + `(?: (?:-[ao]|&&|\|\|) ` + isSet + `)*(?: \]\]?)?)$`)
 )
 
 // origin says where a command is written.
@@ -48,9 +51,20 @@ func originOf(flags string) origin {
 func (t *trace) hideValues(e *event, rest string, from origin) {
 	t.hidden = hiddenEcho{}
 	whole := e.text + rest
-	from = t.learnSourced(*e, whole, from)
+	if passwords := t.secrets.passwords; passwords != nil && passwords.HasSource() && checksIfSet.MatchString(whole) {
+		e.expanded = "" // the value may be a secret that no program uses
+	}
+
+	substitutions := &t.inFiles
+	if from == inScript { // the commands in a value have the flags of its assignment
+		substitutions = &t.inEval
+	}
+	from = t.learnSourced(e.place, whole, from)
+	if from != inScript {
+		substitutions.Add(whole)
+	}
 	if e.level%levelsPerScript > 0 { // a subshell may be the substitution in a value
-		if masked := t.substitutions.Mask(whole); masked != whole {
+		if masked := substitutions.Mask(whole); masked != whole {
 			whole = masked
 			e.text = words.Clip(masked, maxTraced)
 			e.expanded = ""
@@ -60,17 +74,15 @@ func (t *trace) hideValues(e *event, rest string, from origin) {
 		return
 	}
 
-	masked := password.WithoutValues(whole)
-	if masked != whole {
+	if masked := password.WithoutValues(whole); masked != whole {
 		e.text = words.Clip(masked, maxTraced)
 	}
 	e.expanded = password.WithoutValues(e.expanded)
-	if from == inSettings {
-		e.text = password.WithoutValues(e.text) // the cut may have left an assignment without its program
-	} else if masked == whole {
-		return // a function may do the recovery, so its tests show what they compare
+	if from == inSourcedFunction { // it may do the recovery, so its tests and its output are like those of the script
+		return
 	}
 
+	e.text = password.WithoutValues(e.text) // the cut may have left an assignment without its program
 	runsProgram := shellscan.Runs(whole) && !usesOnlyValues.MatchString(whole)
 	if !runsProgram { // a program's output may have an error
 		t.hidden.command = e.text
@@ -80,23 +92,17 @@ func (t *trace) hideValues(e *event, rest string, from origin) {
 
 // learnSourced tells the masking about a command if it is in a sourced file or an evaluated text. It returns the command's origin,
 // which it corrects for an evaluated text.
-func (t *trace) learnSourced(e event, whole string, from origin) origin {
-	passwords := t.secrets.passwords
-	if from != inScript {
-		file := location.Parse(cmp.Or(framesOf(e.place)...)).Innermost().File
-		if t.sourced != nil {
-			t.sourced.Store(file, true)
-		}
-		if from == inSettings {
-			passwords.LearnSourced(file, e.text)
-		}
-	}
-	if from != inSettings && passwords != nil && passwords.LearnIfEvaluated(whole) {
-		from = inSettings
+func (t *trace) learnSourced(place, command string, from origin) origin {
+	file := location.Parse(cmp.Or(framesOf(place)...)).Innermost().File
+	if from != inScript && t.sourced != nil {
+		t.sourced.Store(file, true)
 	}
 
-	if from != inScript {
-		t.substitutions.Add(whole)
+	passwords := t.secrets.passwords
+	if from == inSettings {
+		passwords.LearnSourced(file, command)
+	} else if passwords != nil && passwords.LearnIfEvaluated(command) {
+		return inSettings
 	}
 	return from
 }

@@ -62,7 +62,8 @@ echo loaded
 	}
 }
 
-// tracedCommands runs a script that may source the file settings. It returns its steps, its last commands and their masked output.
+// tracedCommands runs a script that may source the file settings. It returns its steps and its last commands, with their expansions
+// and the masked output.
 func tracedCommands(t *testing.T, script, settings string) string {
 	t.Helper()
 	var all strings.Builder
@@ -78,7 +79,7 @@ func tracedCommands(t *testing.T, script, settings string) string {
 	}))
 
 	for _, c := range tr.recent.script() {
-		fmt.Fprintln(&all, c.Text, tr.secrets.passwords.Output(c.Output))
+		fmt.Fprintln(&all, c.Text, tr.recent.expansionOf(c), tr.secrets.passwords.Output(c.Output))
 	}
 	return all.String()
 }
@@ -116,6 +117,7 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"A=$(\n  b=$(true)\n  echo marble | cat\n  echo '" + long + long + "'\n)",
 		"export A=" + long + " B=$(echo marble)",
 		"declare -A A=([10.0.0.1]=$(echo marble | cat))",
+		"declare -A A=([only bash]=$(echo marble | cat))",
 		"A=$(cat <<EOF\n# caf\xe9\nmarble\nEOF\n)",
 		"A=$(echo '" + strings.Repeat(long, 70) + "marble')",
 		"declare -- A=$(echo marble)",
@@ -180,7 +182,7 @@ EOF
 }
 
 func TestACheckThatAVariableIsSetDoesNotStoreItsValue(t *testing.T) {
-	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; if test -z "$A"; then exit 1; fi; true`
+	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; [[ -z $A || -z $A ]]; if test -z "$A"; then exit 1; fi; true`
 	for script, settings := range map[string]string{
 		". ./settings; " + checks: "A=marble\n",
 		`eval "$(cat settings)"`:  "A=marble; " + checks,
@@ -206,12 +208,37 @@ ls -ld /
 ` + long + `
 EOF
 LC_ALL=C ls -id /
+file=state
+: >"$file"
+[ -n "$file" -a -f "$file" ]
+state=$(echo existing)
 `
-	got := tracedCommands(t, inFunction+"load", body)
-	for _, want := range []string{"[ 2 -eq 3 ]", "\nls -d /", "\nls -ld /", "LC_ALL=C ls -id /"} {
+	got := tracedCommands(t, inFunction+"load; (echo existing >own)", body)
+	for _, want := range []string{
+		"[ 2 -eq 3 ]", "\nls -d /", "\nls -ld /", "LC_ALL=C ls -id /", ": > state", "[ -n state -a -f state ]", "echo existing > own",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got\n%s\nwant %q", got, want)
 		}
+	}
+}
+
+func TestOutputAfterAnAssignmentInAFunctionIsKept(t *testing.T) {
+	const table = "+----+\n| m1 |\n"
+	if got := tracedCommands(t, inFunction+"load | tail", "printf '"+table+"' | tr m n\nfailed=1\n"); !strings.Contains(got, "| n1 |") {
+		t.Errorf("got\n%s\nwant the table", got)
+	}
+}
+
+func TestAFunctionOfAMarkdownRunbookKeepsItsValues(t *testing.T) {
+	tr := &trace{out: io.Discard, seen: newSightings()}
+	tracer := strings.NewReplacer(ownDir+"/page", "page", ownDir+"/blocks", "blocks").Replace(embedded("trace.bash"))
+	_, _ = io.WriteString(tr, inBash(t, "mkdir blocks; mv 1 blocks; exec 250</dev/null 251>&1; BASH_ENV=./trace.bash bash page", map[string]string{
+		"trace.bash": tracer, "notfound.bash": embedded("notfound.bash"), "page": ". blocks/1", "1": "f() { own=visible; }; f",
+	}))
+
+	if got := tr.last.text; got != "own=visible" {
+		t.Errorf("got %q, want the assignment with its value", got)
 	}
 }
 

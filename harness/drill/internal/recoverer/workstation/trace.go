@@ -74,10 +74,10 @@ type trace struct {
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
 	hidden          hiddenEcho
-	substitutions   password.Substitutions
-	rests           map[string][]string // the parts of a long command, by the ID of the process that sends them
-	mayLag          bool                // output may arrive after the events of later commands
-	hasOwnOutput    bool                // the last command's output cannot have the rest of an earlier value
+	inFiles, inEval password.Substitutions // see hideValues
+	rests           map[string][]string    // the parts of a long command, by the ID of the process that sends them
+	mayLag          bool                   // output may arrive after the events of later commands
+	hasOwnOutput    bool                   // the last command's output cannot have the rest of an earlier value
 }
 
 func (t *trace) Write(p []byte) (int, error) {
@@ -268,9 +268,6 @@ func (t *trace) command(e event) bool {
 		step.Key = fmt.Sprint(t.rounds[line], " ", line)
 	} else if t.hasRunningStep(e.job) && e.level > t.last.level && e.place == t.last.place {
 		return true // it only computes an argument of the step that runs
-	}
-	if checksIfSet.MatchString(e.text) { // the value explains nothing, and it may be a secret that no program uses
-		e.expanded = ""
 	}
 	end := t.begin(step)
 	if end != nil {
