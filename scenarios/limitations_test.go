@@ -68,9 +68,17 @@ COMPUTED=$(echo "$BACKUP_KEY")
 UNQUOTED=xy-$marble
 [ -n "$BACKUP_KEY" ] || exit
 sleep 0.1
+-- lib.sh --
+load() {
+    local pin=marble-pin
+    export STAMP=$(echo marble-stamp | cat; sleep 0.1)
+    [ -z "$STAMP" ] || KERNEL=$(echo 'uname -s' | ssh n1 sh)
+}
 -- restore.sh --
 set +u
 . "$(dirname "$0")/.env"
+. "$(dirname "$0")/lib.sh"
+load
 (cat "$(dirname "$0")/.env"; echo true) | sh -x
 (echo "PS4='\$LINENO: '"; cat "$(dirname "$0")/.env") | bash -x
 sh -x "$(dirname "$0")/.env" 2>&1 | sed 's/^/job: /'
@@ -218,7 +226,8 @@ func expectNoSourcedValue(report reports.Report) {
 	for _, name := range []string{"evidence.json", "report.json", "timeline.jsonl", "transcript.txt"} {
 		Expect(os.ReadFile(filepath.Join(report.Directory, name))).NotTo(ContainSubstring("marble"), name)
 	}
-	Expect(os.ReadFile(filepath.Join(report.Directory, "evidence.json"))).To(ContainSubstring("BACKUP_KEY=***"))
+	Expect(os.ReadFile(filepath.Join(report.Directory, "evidence.json"))).To(And(ContainSubstring("BACKUP_KEY=***"), ContainSubstring("pin=***")))
+	Expect(evidenceOf(GinkgoT(), report).Steps).To(ContainElement(HaveField("Input", ContainSubstring("uname -s"))))
 }
 
 func expectTasksOfRedHat(report reports.Report) {

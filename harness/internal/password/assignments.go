@@ -1,6 +1,7 @@
 package password
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -21,7 +22,7 @@ const (
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
-	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
+	firstAssignment = lazyregexp.New(`(?ms)^((?:[\w ]+\(\) *\{)?[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 
 // WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the
@@ -40,7 +41,7 @@ func WithoutValues(script string) string {
 		case *syntax.Stmt:
 			values = append(values, valuesOfBuiltin(script, n)...)
 		case *syntax.CallExpr:
-			if len(n.Assigns) > 0 && !isKnownProgram(literalArgv(n)) { // the shell takes the second word of an unquoted value for a program
+			if len(n.Assigns) > 0 && !callsKnownProgram(n) { // the shell takes the second word of an unquoted value for a program
 				values = append(values, assignedLiterals(script, n.Assigns)...)
 			}
 		case *syntax.DeclClause:
@@ -68,7 +69,7 @@ func valuesOfBuiltin(script string, command *syntax.Stmt) (found []span) {
 		return inputsIn(command)
 	case "export", "declare", "typeset", "readonly", "local": // after builtin or a backslash, the parser takes it for any program
 		for _, word := range args {
-			found = append(found, literalsAfterEquals(script, word)...)
+			found = append(found, literalsAfter("=", script, word)...)
 		}
 	case "printf":
 		if len(args) > 2 && args[0].Lit() == "-v" {
@@ -91,20 +92,29 @@ func hasRead(command *syntax.Stmt) bool {
 	return false
 }
 
-// valuesOfEval returns the literal text after the first equals sign in the arguments of eval, if they have an assignment.
+// valuesOfEval returns the literal text in the arguments of eval, from the first value that they assign.
 func valuesOfEval(script string, args []*syntax.Word) []span {
 	if len(args) == 0 {
 		return nil
 	}
 	text := script[args[0].Pos().Offset():args[len(args)-1].End().Offset()]
-	assigns := func(c shellscan.Call) bool {
+	for _, c := range shellscan.Calls("eval " + text) {
 		hasComputedName := strings.Contains(c.Path, "=")
-		return !c.Substituted && (c.Is(shellscan.Assigns) || hasComputedName)
+		switch {
+		case c.Substituted:
+		case c.Is(shellscan.Assigns) && len(c.Sets) > 0 && strings.Contains(text, c.Sets[0]+"="):
+			return literalsAfter(c.Sets[0]+"=", script, args...)
+		case c.Is(shellscan.Assigns), hasComputedName:
+			return literalsAfter("=", script, args...)
+		}
 	}
-	if !slices.ContainsFunc(shellscan.Calls("eval "+text), assigns) {
-		return nil
-	}
-	return literalsAfterEquals(script, args...)
+	return nil
+}
+
+// callsKnownProgram is isKnownProgram for a command whose subcommand may be computed, as in `etcdctl "$@"`.
+func callsKnownProgram(call *syntax.CallExpr) bool {
+	argv := literalArgv(call)
+	return isKnownProgram(argv) || (len(argv) > 0 && slices.Contains([]string{"etcdctl", "etcdutl"}, path.Base(argv[0])))
 }
 
 func isKnownProgram(argv []string) bool {
@@ -124,7 +134,7 @@ func assignedLiterals(script string, assignments []*syntax.Assign) (found []span
 			}
 		case a.Value == nil:
 		case a.Naked: // an option, or a quoted assignment as in export "NAME=VALUE"
-			found = append(found, literalsAfterEquals(script, a.Value)...)
+			found = append(found, literalsAfter("=", script, a.Value)...)
 		default:
 			found = append(found, literalsIn(a.Value.Parts)...)
 		}

@@ -74,5 +74,5 @@ func (u *unquotedFiles) hasForeignValue(command string) bool {
 	if startsWithAssignment.MatchString(command) && !u.scripts.hasAllOf(command) {
 		return true
 	}
-	return u.isForeign(command) && WithoutValues(command) != command
+	return u.hasForeignWord(command) && WithoutValues(command) != command
 }

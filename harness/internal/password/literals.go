@@ -13,7 +13,7 @@ import (
 )
 
 // arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
-var arrayKey = lazyregexp.New(`\[[\w.:/@-]+\]`)
+var arrayKey = lazyregexp.New(`\[(?:[\w.:/@$-]|\$\{\w+\})+\]`)
 
 // parseForOffsets parses shell text after replacing what only bash accepts: keys of arrays, and bytes that are not UTF-8. The
 // offsets stay the same.
@@ -75,11 +75,11 @@ func literalsInWords(words []*syntax.Word) (found []span) {
 	return found
 }
 
-// literalsAfterEquals returns the literal text after the first equals sign in one or more words, such as "NAME=VALUE".
-func literalsAfterEquals(script string, words ...*syntax.Word) (found []span) {
+// literalsAfter returns the literal text in one or more words that follows the first occurrence of a prefix, such as "NAME=".
+func literalsAfter(prefix, script string, words ...*syntax.Word) (found []span) {
 	start := int(words[0].Pos().Offset())
-	name, _, hasValue := strings.Cut(script[start:words[len(words)-1].End().Offset()], "=")
-	valueStart := start + len(name) + 1
+	before, _, hasValue := strings.Cut(script[start:words[len(words)-1].End().Offset()], prefix)
+	valueStart := start + len(before) + len(prefix)
 	for _, s := range literalsInWords(words) {
 		if hasValue && s.end > valueStart {
 			found = append(found, span{start: max(s.start, valueStart), end: s.end})
@@ -123,9 +123,12 @@ func isToStderr(redirect *syntax.Redirect) bool {
 // runsInput reports whether a command starts a shell that runs its input, as `sudo bash` and `ssh HOST sh -s ARGUMENT` do.
 func runsInput(argv []string) bool {
 	shell := slices.IndexFunc(argv, func(word string) bool { return shellscan.IsShell(path.Base(word)) })
-	isOperand := func(word string) bool { return !strings.HasPrefix(word, "-") }
+	if shell < 0 || slices.Contains(argv[:shell], "-S") { // sudo -S reads a password first
+		return false
+	}
 	args := argv[shell+1:]
-	return shell >= 0 && (slices.Contains(args, "-s") || !slices.ContainsFunc(args, isOperand))
+	operand := slices.IndexFunc(args, func(word string) bool { return !strings.HasPrefix(word, "-") })
+	return operand < 0 || slices.Contains(args[:operand], "-s")
 }
 
 func isDocument(redirect *syntax.Redirect) bool {

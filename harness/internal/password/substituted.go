@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -24,6 +25,7 @@ type Substitutions struct {
 	// hasEscapes is true after an input such as $'\x41' in backquotes. The inner command has it decoded and in single quotes, so
 	// from then on any input in single quotes may be a value.
 	hasEscapes bool
+	hasWrite   bool // an assignment writes a file, so a command that writes one may be a part of it
 }
 
 // Add notes a sourced command.
@@ -31,6 +33,7 @@ func (s *Substitutions) Add(command string) {
 	if !startsSubstitution.MatchString(command) || WithoutValues(command) == command {
 		return
 	}
+	s.hasWrite = s.hasWrite || writesFile(command)
 	inputs, err := inputsOf(command)
 	if text := comparedText(command); err != nil && !slices.Contains(s.unparsed, text) {
 		s.unparsed = append(s.unparsed, text)
@@ -48,7 +51,7 @@ func (s *Substitutions) Add(command string) {
 // Mask masks each literal input of a command that is also an input in a sourced assignment, or is any part of one that does
 // not parse.
 func (s *Substitutions) Mask(command string) string {
-	if len(s.inputs)+len(s.unparsed) == 0 {
+	if len(s.inputs)+len(s.unparsed) == 0 || (!s.hasWrite && writesFile(command)) {
 		return command
 	}
 	inputs, err := inputsOf(command)
@@ -65,6 +68,10 @@ func (s *Substitutions) Mask(command string) string {
 
 func (s *Substitutions) has(input string) bool {
 	return s.inputs[input] || slices.ContainsFunc(s.unparsed, func(assignment string) bool { return strings.Contains(assignment, input) })
+}
+
+func writesFile(command string) bool {
+	return slices.ContainsFunc(shellscan.Calls(command), func(c shellscan.Call) bool { return c.Program == ">" })
 }
 
 // inputsOf is like inputsIn for the text of a command. It omits the inputs that match onlyFormat.

@@ -189,5 +189,10 @@ func (u *unquotedFiles) hasUnreadSource() bool { return len(u.unread) > 0 }
 // isForeign reports whether a word is in the code of none of the files, or looks like a password. Then it comes from a text that
 // has not been read: from an evaluated one, a rendered template, or another file with the same name.
 func (u *unquotedFiles) isForeign(word string) bool {
-	return isMixedCaseSecret(word) || allowlist.Replace(word, "", func(part string) bool { return !u.code.WasAdded(part) }) != word
+	return isMixedCaseSecret(word) || u.hasForeignWord(word)
+}
+
+// hasForeignWord reports whether a text has a word that is in the code of none of the files.
+func (u *unquotedFiles) hasForeignWord(text string) bool {
+	return allowlist.Replace(text, "", func(word string) bool { return !u.code.WasAdded(word) }) != text
 }

@@ -16,14 +16,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// isSet matches a condition that only asks whether a variable has a value.
-const isSet = `(?:! )?(?:-[nz] )?\S+`
+const (
+	// quotedPart matches a part of a word that may contain any character.
+	quotedPart = `"[^"]*"|\$\{[^}]*\}`
+	// isSet matches a condition that only asks whether a variable has a value, also by a comparison as in "x$NAME" != x.
+	isSet = `(?:! )?(?:-[nz] )?(?:` + quotedPart + `|[^\s"])+(?: !?==? (?:""|''|"?[xX]"?))?`
+)
 
 var (
 	// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ "$NAME" = none ].
 	usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
 	// checksIfSet matches a command such as : "${NAME:?}" or [ -n "$NAME" ], without a redirection or another condition.
-	checksIfSet = lazyregexp.New(`^(?:: (?:"[^"]*"|[^"<>])*|(?:test|\[\[?) ` + isSet + `(?: (?:-[ao]|&&|\|\|) ` + isSet + `)*(?: \]\]?)?)$`)
+	checksIfSet = lazyregexp.New(`^(?:: (?:` + quotedPart + `|[^"<>])*|` +
+		`(?:test|\[\[?) ` + isSet + `(?: (?:-[ao]|&&|\|\|) ` + isSet + `)*(?: \]\]?)?)$`)
 )
 
 // origin says where a command is written.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -121,6 +122,7 @@ func TestTheCommandsInASourcedValueAreTracedWithoutIt(t *testing.T) {
 		"A=$(cat <<EOF\n# caf\xe9\nmarble\nEOF\n)",
 		"A=$(echo '" + strings.Repeat(long, 70) + "marble')",
 		"declare -- A=$(echo marble)",
+		"A=$(cat <<<marble >key)",
 		"A+=$(echo marble)\nB[0]=$(echo marble-element)",
 		"declare -A H; A=$(echo \"${H[10.0.0.1]}:marble\" | cat)",
 		"export A='" + long + "' B=$(echo marble)",
@@ -182,7 +184,8 @@ EOF
 }
 
 func TestACheckThatAVariableIsSetDoesNotStoreItsValue(t *testing.T) {
-	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; [[ -z $A || -z $A ]]; if test -z "$A"; then exit 1; fi; true`
+	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; [[ -z $A || -z $A ]]; ` +
+		`[ "$A" = "" ]; [ "x$A" != x ]; [ -z "${A// }" ]; : ${A:?set A to <key>}; if test -z "$A"; then exit 1; fi; true`
 	for script, settings := range map[string]string{
 		". ./settings; " + checks: "A=marble\n",
 		`eval "$(cat settings)"`:  "A=marble; " + checks,
@@ -212,10 +215,13 @@ file=state
 : >"$file"
 [ -n "$file" -a -f "$file" ]
 state=$(echo existing)
+(echo existing >"$file")
+[ "$state" = "$file" ]
 `
 	got := tracedCommands(t, inFunction+"load; (echo existing >own)", body)
 	for _, want := range []string{
 		"[ 2 -eq 3 ]", "\nls -d /", "\nls -ld /", "LC_ALL=C ls -id /", ": > state", "[ -n state -a -f state ]", "echo existing > own",
+		`echo existing > "$file"`, "[ existing = state ]",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got\n%s\nwant %q", got, want)
@@ -244,8 +250,8 @@ func TestAFunctionOfAMarkdownRunbookKeepsItsValues(t *testing.T) {
 
 func TestAScriptKeepsItsOwnValuesBesideAnEvaluatedText(t *testing.T) {
 	const own = "read -r a b <<< 'one two'"
-	got := tracedCommands(t, `eval "$(cat settings)"`+"\nf() { local tries=3; }; f\n"+own, "A=marble\n")
-	if !strings.Contains(got, own) || !strings.Contains(got, "local tries=3") {
+	got := tracedCommands(t, `eval "$(cat settings)"`+"\nf() { local HOST=etcd-1; }; f\n"+own, "A=marble\n")
+	if !strings.Contains(got, own) || !strings.Contains(got, "local HOST=etcd-1") {
 		t.Errorf("got\n%s\nwant the script's own values", got)
 	}
 }
@@ -286,9 +292,11 @@ func TestTheValuesOfAnEvaluatedTextAreNotTraced(t *testing.T) {
 	}
 }
 
-func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T) {
+// runnerWithSettings returns the runner of r.sh, which has sourced the file settings.
+func runnerWithSettings(t *testing.T, settings string) *runner {
+	t.Helper()
 	dir := t.TempDir()
-	for name, text := range map[string]string{"r.sh": ". ./settings\n", "settings": "KEY=$(\n  echo marble | decode\n)\n"} {
+	for name, text := range map[string]string{"r.sh": ". ./settings\n", "settings": settings} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -300,8 +308,21 @@ func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T)
 
 	r := &runner{runbook: rb}
 	r.sourced.Store("settings", true)
+	return r
+}
+
+func TestALineOfASourcedFileIsQuotedWithoutTheValueThatItContinues(t *testing.T) {
+	r := runnerWithSettings(t, "KEY=$(\n  echo marble | decode\n)\n")
 	if got, want := r.linesAt("settings:2, called from r.sh:1"), "  echo *** | decode\n. ./settings"; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestASourcedFileThatDoesNotParseIsMarkedAsCut(t *testing.T) {
+	r := runnerWithSettings(t, "f() { local A=marble; }\nM[only bash]=1\nls\n")
+	want := harness.RunbookSource{Name: "settings", Text: "f() { local A=***", Cut: true}
+	if got, err := r.storedSource("settings"); got != want || err != nil {
+		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
 }
 

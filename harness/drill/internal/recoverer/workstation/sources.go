@@ -36,9 +36,9 @@ func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) 
 		}
 	}
 	for _, name := range names {
-		text, err := r.storedText(name) // the file may be outside the project
-		if err == nil && !strings.Contains(text, "\x00") && len(sources) < maxSources {
-			sources = append(sources, harness.RunbookSource{Name: name, Text: text})
+		source, err := r.storedSource(name) // the file may be outside the project
+		if err == nil && !strings.Contains(source.Text, "\x00") && len(sources) < maxSources {
+			sources = append(sources, source)
 		}
 	}
 	return sources
@@ -48,18 +48,22 @@ func (r *runner) sources(ev harness.Evidence) (sources []harness.RunbookSource) 
 func (r *runner) linesAt(place string) string {
 	var lines []string
 	for _, frame := range location.Parse(place) {
-		text, _ := r.storedText(frame.File) // an unreadable file is treated as empty
-		line, _ := frame.CommandIn(text)
+		source, _ := r.storedSource(frame.File) // an unreadable file is treated as empty
+		line, _ := frame.CommandIn(source.Text)
 		lines = append(lines, password.WithoutValues(line))
 	}
 	return strings.Join(lines, "\n")
 }
 
-// storedText returns the text of a project file. A sourced file is masked as a whole, because a value may have several lines.
-func (r *runner) storedText(name string) (string, error) {
-	text, err := r.runbook.Read(name)
+// storedSource returns a project file. A sourced file is masked as a whole, because a value may have several lines. If it does not
+// parse, it ends at its first assignment.
+func (r *runner) storedSource(name string) (harness.RunbookSource, error) {
+	content, err := r.runbook.Read(name)
+	source := harness.RunbookSource{Name: name, Text: string(content)}
 	if _, isSourced := r.sourced.Load(name); isSourced && name != r.runbook.Name {
-		return password.WithoutValues(string(text)), err
+		masked := password.WithoutValues(source.Text)
+		source.Cut = strings.Count(masked, "\n") < strings.Count(source.Text, "\n")
+		source.Text = masked
 	}
-	return string(text), err
+	return source, err
 }
