@@ -22,7 +22,7 @@ const (
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
 	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
-	firstAssignment = lazyregexp.New(`(?ms)^((?:[\w ]+\(\) *\{)?[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
+	firstAssignment = lazyregexp.New(`(?ms)((?:^|[;&|{)] |\b(?:then|else|do) )[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 
 // WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the
@@ -100,13 +100,14 @@ func valuesOfEval(script string, args []*syntax.Word) []span {
 	text := script[args[0].Pos().Offset():args[len(args)-1].End().Offset()]
 	for _, c := range shellscan.Calls("eval " + text) {
 		hasComputedName := strings.Contains(c.Path, "=")
-		switch {
-		case c.Substituted:
-		case c.Is(shellscan.Assigns) && len(c.Sets) > 0 && strings.Contains(text, c.Sets[0]+"="):
-			return literalsAfter(c.Sets[0]+"=", script, args...)
-		case c.Is(shellscan.Assigns), hasComputedName:
-			return literalsAfter("=", script, args...)
+		if c.Substituted || c.Host != "" || (!c.Is(shellscan.Assigns) && !hasComputedName) {
+			continue
 		}
+		name, _, _ := strings.Cut(c.Text, "=")
+		if !strings.Contains(text, name+"=") { // eval has removed quotes from it
+			name = ""
+		}
+		return literalsAfter(name+"=", script, args...)
 	}
 	return nil
 }

@@ -15,9 +15,13 @@ import (
 // arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
 var arrayKey = lazyregexp.New(`\[(?:[\w.:/@$-]|\$\{\w+\})+\]`)
 
-// parseForOffsets parses shell text after replacing what only bash accepts: keys of arrays, and bytes that are not UTF-8. The
-// offsets stay the same.
+// parseForOffsets parses shell text. If that fails, it tries again after replacing what only bash accepts: keys of arrays, and bytes
+// that are not UTF-8. The offsets stay the same.
 func parseForOffsets(script string) (*syntax.File, error) {
+	if tree, err := shellscan.Parse("", script); err == nil {
+		return tree, nil
+	}
+
 	replaced := []byte(script)
 	for i, r := range script {
 		if r == utf8.RuneError && !strings.HasPrefix(script[i:], string(utf8.RuneError)) {
@@ -122,13 +126,9 @@ func isToStderr(redirect *syntax.Redirect) bool {
 
 // runsInput reports whether a command starts a shell that runs its input, as `sudo bash` and `ssh HOST sh -s ARGUMENT` do.
 func runsInput(argv []string) bool {
-	shell := slices.IndexFunc(argv, func(word string) bool { return shellscan.IsShell(path.Base(word)) })
-	if shell < 0 || slices.Contains(argv[:shell], "-S") { // sudo -S reads a password first
-		return false
-	}
-	args := argv[shell+1:]
-	operand := slices.IndexFunc(args, func(word string) bool { return !strings.HasPrefix(word, "-") })
-	return operand < 0 || slices.Contains(args[:operand], "-s")
+	isShell := func(c shellscan.Call) bool { return c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) }
+	readsPassword := slices.Contains(argv, "-S") // as sudo does
+	return !readsPassword && slices.ContainsFunc(shellscan.Of(argv), isShell)
 }
 
 func isDocument(redirect *syntax.Redirect) bool {

@@ -26,9 +26,9 @@ const (
 var (
 	// usesOnlyValues matches the builtins that set a default or test a value, such as : "${NAME:=VALUE}" and [ "$NAME" = none ].
 	usesOnlyValues = lazyregexp.New(`^(: |(\[|test) (! )?(-[nz] |[^-!]))`)
-	// checksIfSet matches a command such as : "${NAME:?}" or [ -n "$NAME" ], without a redirection or another condition.
-	checksIfSet = lazyregexp.New(`^(?:: (?:` + quotedPart + `|[^"<>])*|` +
-		`(?:test|\[\[?) ` + isSet + `(?: (?:-[ao]|&&|\|\|) ` + isSet + `)*(?: \]\]?)?)$`)
+	// checksIfSet matches a command such as : "${NAME:?}" or [ -n "$NAME" ], unless it writes a file or has another condition.
+	checksIfSet = lazyregexp.New(`^(?:(?::|true) (?:` + quotedPart + `|[^"<>])*|` +
+		`(?:test|\[\[?) ` + isSet + `(?: (?:-[ao]|&&|\|\|) ` + isSet + `)*(?: \]\]?)?)(?: [2&]?> /dev/null| 2>&1)*$`)
 )
 
 // origin says where a command is written.

@@ -185,7 +185,8 @@ EOF
 
 func TestACheckThatAVariableIsSetDoesNotStoreItsValue(t *testing.T) {
 	const checks = `: "${A:?}"; [ -n "$A" ]; [ ! -z "$A" ]; [ "$A" ]; [[ -z $A || -z $A ]]; ` +
-		`[ "$A" = "" ]; [ "x$A" != x ]; [ -z "${A// }" ]; : ${A:?set A to <key>}; if test -z "$A"; then exit 1; fi; true`
+		`[ "$A" = "" ]; [ "x$A" != x ]; [ -z "${A// }" ]; : ${A:?set A to <key>}; true "${A:?}"; test "$A" >/dev/null; ` +
+		`if test -z "$A"; then exit 1; fi; true`
 	for script, settings := range map[string]string{
 		". ./settings; " + checks: "A=marble\n",
 		`eval "$(cat settings)"`:  "A=marble; " + checks,
