@@ -21,18 +21,26 @@ const (
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
-	// firstAssignment matches to the end of a text, because without a parser it is unknown where a value ends.
-	firstAssignment = lazyregexp.New(`(?ms)((?:^|[;&|{)] |\b(?:then|else|do) )[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
+	// firstAssignment matches from one that begins a line to the end of a text, because without a parser it is unknown where a value ends.
+	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
+	// firstAssignmentInFile also matches from one that follows an operator or a keyword.
+	firstAssignmentInFile = lazyregexp.New(`(?ms)((?:^|[;&|{()]|\b(?:if|then|else|do) )[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 
 // WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the
 // literal input of the commands in a value, and what they print with echo or printf. Variables and other arguments stay, and so does
 // an assignment that applies to one known program. Each line keeps its number.
-func WithoutValues(script string) string {
+func WithoutValues(script string) string { return withoutValues(script, firstAssignment) }
+
+// FileWithoutValues is WithoutValues for a whole sourced file. It masks more of a text that does not parse. That would not suit a
+// single line or a cut command, which often does not parse, and whose programs the checks read.
+func FileWithoutValues(text string) string { return withoutValues(text, firstAssignmentInFile) }
+
+func withoutValues(script string, unparsedValue *lazyregexp.Regexp) string {
 	script = commentedAssignment.ReplaceAllString(script, "${1}"+mask)
 	tree, err := parseForOffsets(script)
 	if err != nil { // it was cut, or only bash accepts it
-		return firstAssignment.ReplaceAllString(script, "${1}"+mask)
+		return unparsedValue.ReplaceAllString(script, "${1}"+mask)
 	}
 
 	var values []span
@@ -104,7 +112,7 @@ func valuesOfEval(script string, args []*syntax.Word) []span {
 			continue
 		}
 		name, _, _ := strings.Cut(c.Text, "=")
-		if !strings.Contains(text, name+"=") { // eval has removed quotes from it
+		if !strings.Contains(text, name+"=") { // the name has quotes there, so the first equals sign must do
 			name = ""
 		}
 		return literalsAfter(name+"=", script, args...)
@@ -114,7 +122,7 @@ func valuesOfEval(script string, args []*syntax.Word) []span {
 
 // callsKnownProgram is isKnownProgram for a command whose subcommand may be computed, as in `etcdctl "$@"`.
 func callsKnownProgram(call *syntax.CallExpr) bool {
-	argv := literalArgv(call)
+	argv := wordsOfCall(call)
 	return isKnownProgram(argv) || (len(argv) > 0 && slices.Contains([]string{"etcdctl", "etcdutl"}, path.Base(argv[0])))
 }
 

@@ -51,8 +51,12 @@ func TestWithoutValues(t *testing.T) {
 		`A="https://[$B]:2379"`:                        `A="***$B***"`,
 		`eval "export ${A}_B=one C=two"`:               `eval "export ${A}_B=***"`,
 		`eval "ssh m1 'A=/srv; ls'"`:                   `eval "ssh m1 'A=/srv; ls'"`,
-		`[ -n "$A" ] || A='was cut`:                    `[ -n "$A" ] || A=***`,
-		`function f { A=one`:                           `function f { A=***`,
+		`etcd) A=$(jq .b) ;;`:                          `etcd) A=$(jq .b) ;;`,
+		`ssh m1 "cd / && A=3 etcdctl was cut`:          `ssh m1 "cd / && A=3 etcdctl was cut`,
+		`A=$($SUDO bash <<<ls; sudo B="$C" sh <<<ls)`:  `A=$($SUDO bash <<<ls; sudo B="$C" sh <<<ls)`,
+		`A=$(ssh m1 bash "$B" <<<one)`:                 `A=$(ssh m1 bash "$B" <<<***)`,
+		`A=$(sudo -kS sh <<<one)`:                      `A=$(sudo -kS sh <<<***)`,
+		`M[/a/b]=one M[::1]="[$B]${M[@]}"`:             `M[/a/b]=*** M[::1]="***$B***${M[@]}"`,
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,
@@ -66,6 +70,14 @@ func TestWithoutValues(t *testing.T) {
 	} {
 		if got := WithoutValues(script); got != want || WithoutValues(got) != got {
 			t.Errorf("%q: got %q, want %q", script, got, want)
+		}
+	}
+}
+
+func TestAFileThatDoesNotParseEndsAtItsFirstValue(t *testing.T) {
+	for _, start := range []string{`[ -n "$A" ]||A=`, "function f {\tA=", "if true; then export A=", "ls\n  A=", "prod) A="} {
+		if got, want := FileWithoutValues(start+"one\nM[only bash]=two\n"), start+mask; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -12,8 +12,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
-// arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
-var arrayKey = lazyregexp.New(`\[(?:[\w.:/@$-]|\$\{\w+\})+\]`)
+var (
+	// arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
+	arrayKey = lazyregexp.New(`\[(?:[\w.:/$-]|\$\{\w+\})+\]`)
+	// asSum makes valid arithmetic of such a key, and keeps its variables.
+	asSum = strings.NewReplacer(".", "+", ":", "+", "/", "+")
+)
 
 // parseForOffsets parses shell text. If that fails, it tries again after replacing what only bash accepts: keys of arrays, and bytes
 // that are not UTF-8. The offsets stay the same.
@@ -29,7 +33,7 @@ func parseForOffsets(script string) (*syntax.File, error) {
 		}
 	}
 	for _, key := range arrayKey.FindAllStringIndex(script, -1) {
-		copy(replaced[key[0]+1:], strings.Repeat("_", key[1]-key[0]-len("[]")))
+		copy(replaced[key[0]:], asSum.Replace(script[key[0]:key[1]]))
 	}
 	return shellscan.Parse("", string(replaced))
 }
@@ -105,7 +109,7 @@ func inputsIn(command syntax.Node) (found []span) {
 				found = append(found, literalsInWords(args)...)
 				return false
 			}
-			if call, isSimple := n.Cmd.(*syntax.CallExpr); isSimple && slices.ContainsFunc(n.Redirs, isDocument) && runsInput(literalArgv(call)) {
+			if call, isSimple := n.Cmd.(*syntax.CallExpr); isSimple && slices.ContainsFunc(n.Redirs, isDocument) && runsInput(wordsOfCall(call)) {
 				found = append(found, inputsIn(call)...)
 				return false
 			}
@@ -126,9 +130,14 @@ func isToStderr(redirect *syntax.Redirect) bool {
 
 // runsInput reports whether a command starts a shell that runs its input, as `sudo bash` and `ssh HOST sh -s ARGUMENT` do.
 func runsInput(argv []string) bool {
+	if shellscan.HasShort(argv, 'S') || slices.Contains(argv, "--stdin") { // with these options, sudo reads a password first
+		return false
+	}
+	for len(argv) > 1 && argv[0] == computedText { // such as $SUDO
+		argv = argv[1:]
+	}
 	isShell := func(c shellscan.Call) bool { return c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) }
-	readsPassword := slices.Contains(argv, "-S") // as sudo does
-	return !readsPassword && slices.ContainsFunc(shellscan.Of(argv), isShell)
+	return slices.ContainsFunc(shellscan.Of(argv), isShell)
 }
 
 func isDocument(redirect *syntax.Redirect) bool {
@@ -166,12 +175,32 @@ func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
 	return "", nil
 }
 
-// literalArgv returns the words of a command, with "" for one that is quoted or computed.
-func literalArgv(call *syntax.CallExpr) (argv []string) {
+// computedText stands for an expansion in a word.
+const computedText = "$_"
+
+// wordsOfCall returns the words of a command without their quotes.
+func wordsOfCall(call *syntax.CallExpr) (argv []string) {
 	for _, word := range call.Args {
-		argv = append(argv, word.Lit())
+		argv = append(argv, unquotedText(word.Parts))
 	}
 	return argv
+}
+
+func unquotedText(parts []syntax.WordPart) string {
+	var text strings.Builder
+	for _, part := range parts {
+		switch p := part.(type) {
+		case *syntax.Lit:
+			text.WriteString(p.Value)
+		case *syntax.SglQuoted:
+			text.WriteString(p.Value)
+		case *syntax.DblQuoted:
+			text.WriteString(unquotedText(p.Parts))
+		default:
+			text.WriteString(computedText)
+		}
+	}
+	return text.String()
 }
 
 // withoutSpans masks parts of a script. Each line keeps its number.

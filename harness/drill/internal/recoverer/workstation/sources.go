@@ -61,7 +61,7 @@ func (r *runner) storedSource(name string) (harness.RunbookSource, error) {
 	content, err := r.runbook.Read(name)
 	source := harness.RunbookSource{Name: name, Text: string(content)}
 	if _, isSourced := r.sourced.Load(name); isSourced && name != r.runbook.Name {
-		masked := password.WithoutValues(source.Text)
+		masked := password.FileWithoutValues(source.Text)
 		source.Cut = strings.Count(masked, "\n") < strings.Count(source.Text, "\n")
 		source.Text = masked
 	}
