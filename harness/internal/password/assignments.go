@@ -21,10 +21,12 @@ const (
 
 var (
 	commentedAssignment = lazyregexp.New(`(?m)^([ \t]*#[# \t]*` + beforeValue + `).+`)
-	// firstAssignment matches from one that begins a line to the end of a text, because without a parser it is unknown where a value ends.
+	// firstAssignment matches from an assignment that begins a line to the end of the text, because without a parser it is unknown
+	// where a value ends.
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
-	// firstAssignmentInFile also matches from one that follows an operator or a keyword.
-	firstAssignmentInFile = lazyregexp.New(`(?ms)((?:^|[;&|{()]|\b(?:if|then|else|do) )[ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
+	// firstAssignmentInFile also matches from an assignment that follows an operator or a keyword.
+	firstAssignmentInFile = lazyregexp.New(`(?ms)((?:^|[;&|{()]|\b(?:if|elif|then|else|while|until|do) )[ \t]*` +
+		`(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 
 // WithoutValues masks the literal values that shell text assigns, whatever the names of the variables are. That includes the

@@ -36,7 +36,6 @@ func TestWithoutValues(t *testing.T) {
 		"while read -r A; do ls; done <<EOF\none\nEOF": "while read -r A; do ls; done <<EOF\n***\nEOF",
 		`A=<(echo one) B=${B:+two} C=${C/a/three}`:     `A=<(echo ***) B=${B:+***} C=${C/a/***}`,
 		`"$CTL" txn <<<one`:                            `"$CTL" txn <<<one`,
-		`A=$(ssh "$B" sudo bash <<<ls)`:                `A=$(ssh "$B" sudo bash <<<ls)`,
 		`A=$(/bin/sh -s "$(echo one)" <<<ls)`:          `A=$(/bin/sh -s "$(echo ***)" <<<ls)`,
 		`A=$(sh -c 'cat' <<<one; sudo -Si <<<two)`:     `A=$(sh -c 'cat' <<<***; sudo -Si <<<***)`,
 		`eval "[ -n \"\$A\" ] || A=one; echo ok"`:      `eval "[ -n \"\$A\" ] || A=***"`,
@@ -53,10 +52,13 @@ func TestWithoutValues(t *testing.T) {
 		`eval "ssh m1 'A=/srv; ls'"`:                   `eval "ssh m1 'A=/srv; ls'"`,
 		`etcd) A=$(jq .b) ;;`:                          `etcd) A=$(jq .b) ;;`,
 		`ssh m1 "cd / && A=3 etcdctl was cut`:          `ssh m1 "cd / && A=3 etcdctl was cut`,
-		`A=$($SUDO bash <<<ls; sudo B="$C" sh <<<ls)`:  `A=$($SUDO bash <<<ls; sudo B="$C" sh <<<ls)`,
 		`A=$(ssh m1 bash "$B" <<<one)`:                 `A=$(ssh m1 bash "$B" <<<***)`,
 		`A=$(sudo -kS sh <<<one)`:                      `A=$(sudo -kS sh <<<***)`,
 		`M[/a/b]=one M[::1]="[$B]${M[@]}"`:             `M[/a/b]=*** M[::1]="***$B***${M[@]}"`,
+		`A=$(ssh m1 'sudo -S bash' <<<one)`:            `A=$(ssh m1 'sudo -S bash' <<<***)`,
+		`A=$(sh -c 'read B; sh' <<<one)`:               `A=$(sh -c 'read B; sh' <<<***)`,
+		`A=$($SUDO bash <<<one)`:                       `A=$($SUDO bash <<<***)`,
+		`A=one ssh m1 "$B"`:                            `A=*** ssh m1 "$B"`,
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,
@@ -75,7 +77,7 @@ func TestWithoutValues(t *testing.T) {
 }
 
 func TestAFileThatDoesNotParseEndsAtItsFirstValue(t *testing.T) {
-	for _, start := range []string{`[ -n "$A" ]||A=`, "function f {\tA=", "if true; then export A=", "ls\n  A=", "prod) A="} {
+	for _, start := range []string{`[ -n "$A" ]||A=`, "function f {\tA=", "if true; then export A=", "ls\n  A=", "prod) A=", "elif A="} {
 		if got, want := FileWithoutValues(start+"one\nM[only bash]=two\n"), start+mask; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

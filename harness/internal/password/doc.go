@@ -43,9 +43,9 @@
 // After the first 256 KiB of a log or a dump, such as `*.log` or `*.sql`, it searches only the [LikelyLines]. Without --cluster,
 // it searches the runbook, the files that it sources, and the environment.
 //
-// An assignment in a sourced file is stored without its value, whatever its name is: see [WithoutValues]. In output, echo.go and
-// printedvalue.go find where a value begins, and restrict.go masks the lines after it. missingwords.go masks the part of an unquoted
-// value that a shell names in an error.
+// An assignment in a sourced file is stored without its value, whatever its name is: see [WithoutValues] and [FileWithoutValues].
+// In output, echo.go and printedvalue.go find where a value begins, and restrict.go masks the lines after it. missingwords.go masks
+// the part of an unquoted value that a shell names in an error.
 //
 // The value of `--env NAME` always counts as a password. In a sweep, every value of --env and --input does.
 //

@@ -1,6 +1,7 @@
 package password
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -15,7 +16,7 @@ import (
 var (
 	// arrayKey matches a key such as [10.0.0.1], which the parser reads as arithmetic.
 	arrayKey = lazyregexp.New(`\[(?:[\w.:/$-]|\$\{\w+\})+\]`)
-	// asSum makes valid arithmetic of such a key, and keeps its variables.
+	// asSum turns most such keys into valid arithmetic, and keeps their variables.
 	asSum = strings.NewReplacer(".", "+", ":", "+", "/", "+")
 )
 
@@ -128,16 +129,16 @@ func isToStderr(redirect *syntax.Redirect) bool {
 	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
 }
 
-// runsInput reports whether a command starts a shell that runs its input, as `sudo bash` and `ssh HOST sh -s ARGUMENT` do.
+// runsInput reports whether a command is certainly a local shell that runs its input, such as `sudo bash -s ARGUMENT`. Over ssh,
+// the step of the other host has that script.
 func runsInput(argv []string) bool {
 	if shellscan.HasShort(argv, 'S') || slices.Contains(argv, "--stdin") { // with these options, sudo reads a password first
 		return false
 	}
-	for len(argv) > 1 && argv[0] == computedText { // such as $SUDO
-		argv = argv[1:]
+	isLocalShell := func(c shellscan.Call) bool {
+		return c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) && c.Host == ""
 	}
-	isShell := func(c shellscan.Call) bool { return c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) }
-	return slices.ContainsFunc(shellscan.Of(argv), isShell)
+	return slices.ContainsFunc(shellscan.Of(argv), isLocalShell)
 }
 
 func isDocument(redirect *syntax.Redirect) bool {
@@ -175,32 +176,12 @@ func programOf(command *syntax.Stmt) (program string, args []*syntax.Word) {
 	return "", nil
 }
 
-// computedText stands for an expansion in a word.
-const computedText = "$_"
-
-// wordsOfCall returns the words of a command without their quotes.
+// wordsOfCall returns the words of a command, with a variable in the place of each word that is quoted or computed.
 func wordsOfCall(call *syntax.CallExpr) (argv []string) {
 	for _, word := range call.Args {
-		argv = append(argv, unquotedText(word.Parts))
+		argv = append(argv, cmp.Or(word.Lit(), "$_"))
 	}
 	return argv
-}
-
-func unquotedText(parts []syntax.WordPart) string {
-	var text strings.Builder
-	for _, part := range parts {
-		switch p := part.(type) {
-		case *syntax.Lit:
-			text.WriteString(p.Value)
-		case *syntax.SglQuoted:
-			text.WriteString(p.Value)
-		case *syntax.DblQuoted:
-			text.WriteString(unquotedText(p.Parts))
-		default:
-			text.WriteString(computedText)
-		}
-	}
-	return text.String()
 }
 
 // withoutSpans masks parts of a script. Each line keeps its number.
