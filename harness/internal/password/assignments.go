@@ -25,7 +25,7 @@ var (
 	// where a value ends.
 	firstAssignment = lazyregexp.New(`(?ms)^([ \t]*(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 	// firstAssignmentInFile also matches from an assignment that follows an operator or a keyword.
-	firstAssignmentInFile = lazyregexp.New(`(?ms)((?:^|[;&|{()]|\b(?:if|elif|then|else|while|until|do) )[ \t]*` +
+	firstAssignmentInFile = lazyregexp.New(`(?ms)((?:^|[;&|{()!]|\b(?:if|elif|then|else|while|until|do) )[ \t]*` +
 		`(?:` + beforeValue + `|` + beforeOtherValue + `)).+`)
 )
 

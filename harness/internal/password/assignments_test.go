@@ -59,6 +59,9 @@ func TestWithoutValues(t *testing.T) {
 		`A=$(sh -c 'read B; sh' <<<one)`:               `A=$(sh -c 'read B; sh' <<<***)`,
 		`A=$($SUDO bash <<<one)`:                       `A=$($SUDO bash <<<***)`,
 		`A=one ssh m1 "$B"`:                            `A=*** ssh m1 "$B"`,
+		`A=$(docker exec -i b sh <<<one)`:              `A=$(docker exec -i b sh <<<***)`,
+		`A=$(su -c sh <<<one; xargs sh <<<two)`:        `A=$(su -c sh <<<***; xargs sh <<<***)`,
+		`A=$(sh <b 3<<<one)`:                           `A=$(sh <b 3<<<***)`,
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,
@@ -77,7 +80,7 @@ func TestWithoutValues(t *testing.T) {
 }
 
 func TestAFileThatDoesNotParseEndsAtItsFirstValue(t *testing.T) {
-	for _, start := range []string{`[ -n "$A" ]||A=`, "function f {\tA=", "if true; then export A=", "ls\n  A=", "prod) A=", "elif A="} {
+	for _, start := range []string{`[ -n "$A" ]||A=`, "function f {\tA=", "if true; then export A=", "ls\n  A=", "prod) A=", "elif ! A="} {
 		if got, want := FileWithoutValues(start+"one\nM[only bash]=two\n"), start+mask; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

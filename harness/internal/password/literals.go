@@ -110,8 +110,8 @@ func inputsIn(command syntax.Node) (found []span) {
 				found = append(found, literalsInWords(args)...)
 				return false
 			}
-			if call, isSimple := n.Cmd.(*syntax.CallExpr); isSimple && slices.ContainsFunc(n.Redirs, isDocument) && runsInput(wordsOfCall(call)) {
-				found = append(found, inputsIn(call)...)
+			if passesScript(n) {
+				found = append(found, inputsIn(n.Cmd)...)
 				return false
 			}
 		case *syntax.Redirect:
@@ -129,16 +129,23 @@ func isToStderr(redirect *syntax.Redirect) bool {
 	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
 }
 
-// runsInput reports whether a command is certainly a local shell that runs its input, such as `sudo bash -s ARGUMENT`. Over ssh,
-// the step of the other host has that script.
-func runsInput(argv []string) bool {
+// passesScript reports whether a command gives a document to a shell that runs it, directly or with sudo. Behind any other program
+// the document may be a password. Over ssh, the step of the other host has the script.
+func passesScript(command *syntax.Stmt) bool {
+	call, isSimple := command.Cmd.(*syntax.CallExpr)
+	hasOwnDescriptor := func(r *syntax.Redirect) bool { return isDocument(r) && r.N != nil }
+	if !isSimple || !slices.ContainsFunc(command.Redirs, isDocument) || slices.ContainsFunc(command.Redirs, hasOwnDescriptor) {
+		return false
+	}
+
+	argv := wordsOfCall(call)
 	if shellscan.HasShort(argv, 'S') || slices.Contains(argv, "--stdin") { // with these options, sudo reads a password first
 		return false
 	}
-	isLocalShell := func(c shellscan.Call) bool {
-		return c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) && c.Host == ""
-	}
-	return slices.ContainsFunc(shellscan.Of(argv), isLocalShell)
+	return slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool {
+		isDirect := len(c.Wrappers) == 0 || slices.Equal(c.Wrappers, []string{"sudo"})
+		return isDirect && c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program)
+	})
 }
 
 func isDocument(redirect *syntax.Redirect) bool {
