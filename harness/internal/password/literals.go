@@ -100,6 +100,7 @@ func literalsAfter(prefix, script string, words ...*syntax.Word) (found []span) 
 // inputsIn returns the literal text that enters a command: from here-documents, here-strings, echo and printf. It omits messages,
 // which go to standard error, and scripts for a shell.
 func inputsIn(command syntax.Node) (found []span) {
+	scripts := map[*syntax.Redirect]bool{}
 	syntax.Walk(command, func(node syntax.Node) bool {
 		switch n := node.(type) {
 		case *syntax.Stmt:
@@ -110,12 +111,13 @@ func inputsIn(command syntax.Node) (found []span) {
 				found = append(found, literalsInWords(args)...)
 				return false
 			}
-			if passesScript(n) {
-				found = append(found, inputsIn(n.Cmd)...)
-				return false
+			if script := scriptOf(n); script != nil {
+				scripts[script] = true
 			}
 		case *syntax.Redirect:
-			found = append(found, documentIn(n)...)
+			if !scripts[n] {
+				found = append(found, documentIn(n)...)
+			}
 			return !isDocument(n)
 		}
 		return true
@@ -129,17 +131,22 @@ func isToStderr(redirect *syntax.Redirect) bool {
 	return isOfStdout && ((redirect.Op == syntax.DplOut && target == "2") || target == "/dev/stderr")
 }
 
-// passesScript reports whether a command gives a document to a shell that runs it, directly or with sudo. Behind any other program
-// the document may be a password. Over ssh, the step of the other host has the script.
-func passesScript(command *syntax.Stmt) bool {
+// scriptOf returns the document that a shell runs, or nil. The shell must be started directly or with sudo, and have no other input:
+// otherwise the document may be a password. Over ssh, the step of the other host has the script.
+func scriptOf(command *syntax.Stmt) *syntax.Redirect {
+	isNoInput := func(r *syntax.Redirect) bool { return !isDocument(r) && r.Op != syntax.RdrIn && r.Op != syntax.DplIn }
+	inputs := slices.DeleteFunc(slices.Clone(command.Redirs), isNoInput)
 	call, isSimple := command.Cmd.(*syntax.CallExpr)
-	hasOwnDescriptor := func(r *syntax.Redirect) bool { return isDocument(r) && r.N != nil }
-	if !isSimple || !slices.ContainsFunc(command.Redirs, isDocument) || slices.ContainsFunc(command.Redirs, hasOwnDescriptor) {
-		return false
+	if isSimple && len(inputs) == 1 && isDocument(inputs[0]) && inputs[0].N == nil && runsInput(wordsOfCall(call)) {
+		return inputs[0]
 	}
+	return nil
+}
 
-	argv := wordsOfCall(call)
-	if shellscan.HasShort(argv, 'S') || slices.Contains(argv, "--stdin") { // with these options, sudo reads a password first
+// runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
+func runsInput(argv []string) bool {
+	isStdinOption := func(word string) bool { return strings.HasPrefix(word, "--st") } // sudo accepts abbreviations
+	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) {     // sudo reads a password first
 		return false
 	}
 	return slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool {
