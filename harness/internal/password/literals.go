@@ -109,6 +109,9 @@ func inputsIn(command syntax.Node) (found []span) {
 			}
 			if program, args := programOf(n); program == "echo" || program == "printf" {
 				found = append(found, literalsInWords(args)...)
+				for _, redirect := range n.Redirs {
+					found = append(found, inputsIn(redirect)...)
+				}
 				return false
 			}
 			if script := scriptOf(n); script != nil {
@@ -134,8 +137,7 @@ func isToStderr(redirect *syntax.Redirect) bool {
 // scriptOf returns the document that a shell runs, or nil. The shell must be started directly or with sudo, and have no other input:
 // otherwise the document may be a password. Over ssh, the step of the other host has the script.
 func scriptOf(command *syntax.Stmt) *syntax.Redirect {
-	isNoInput := func(r *syntax.Redirect) bool { return !isDocument(r) && r.Op != syntax.RdrIn && r.Op != syntax.DplIn }
-	inputs := slices.DeleteFunc(slices.Clone(command.Redirs), isNoInput)
+	inputs := slices.DeleteFunc(slices.Clone(command.Redirs), isOutput)
 	call, isSimple := command.Cmd.(*syntax.CallExpr)
 	if isSimple && len(inputs) == 1 && isDocument(inputs[0]) && inputs[0].N == nil && runsInput(wordsOfCall(call)) {
 		return inputs[0]
@@ -143,10 +145,17 @@ func scriptOf(command *syntax.Stmt) *syntax.Redirect {
 	return nil
 }
 
+func isOutput(redirect *syntax.Redirect) bool {
+	operators := []syntax.RedirOperator{syntax.RdrOut, syntax.AppOut, syntax.DplOut, syntax.RdrAll, syntax.AppAll}
+	return slices.Contains(operators, redirect.Op) && (redirect.N == nil || redirect.N.Value != "0")
+}
+
 // runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
 func runsInput(argv []string) bool {
-	isStdinOption := func(word string) bool { return strings.HasPrefix(word, "--st") } // sudo accepts abbreviations
-	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) {     // sudo reads a password first
+	isStdinOption := func(word string) bool { // sudo accepts abbreviations
+		return len(word) > len("--") && strings.HasPrefix("--stdin", strings.ReplaceAll(word, `\`, ""))
+	}
+	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) { // sudo reads a password first
 		return false
 	}
 	return slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool {
