@@ -83,7 +83,7 @@ func valuesOfBuiltin(script string, command *syntax.Stmt) (found []span) {
 		}
 	case "printf":
 		if len(args) > 2 && args[0].Lit() == "-v" {
-			return literalsInWords(args[2:])
+			return printedBy(command, args[2:])
 		}
 	case "eval":
 		return append(inputsIn(command), valuesOfEval(script, args)...)

@@ -108,10 +108,7 @@ func inputsIn(command syntax.Node) (found []span) {
 				return false
 			}
 			if program, args := programOf(n); program == "echo" || program == "printf" {
-				found = append(found, literalsInWords(args)...)
-				for _, redirect := range n.Redirs {
-					found = append(found, inputsIn(redirect)...)
-				}
+				found = append(found, printedBy(n, args)...)
 				return false
 			}
 			if script := scriptOf(n); script != nil {
@@ -125,6 +122,20 @@ func inputsIn(command syntax.Node) (found []span) {
 		}
 		return true
 	})
+	return found
+}
+
+// printedBy returns the literal text in the arguments of echo or printf, and in the other inputs of that simple command.
+func printedBy(command *syntax.Stmt, args []*syntax.Word) []span {
+	found := literalsInWords(args)
+	for _, redirect := range command.Redirs {
+		found = append(found, inputsIn(redirect)...)
+	}
+	if call, isSimple := command.Cmd.(*syntax.CallExpr); isSimple {
+		for _, assignment := range call.Assigns {
+			found = append(found, inputsIn(assignment)...)
+		}
+	}
 	return found
 }
 
@@ -145,15 +156,16 @@ func scriptOf(command *syntax.Stmt) *syntax.Redirect {
 	return nil
 }
 
+// isOutput reports whether a redirection leaves the inputs as they are. 0>&3 does not.
 func isOutput(redirect *syntax.Redirect) bool {
-	operators := []syntax.RedirOperator{syntax.RdrOut, syntax.AppOut, syntax.DplOut, syntax.RdrAll, syntax.AppAll}
-	return slices.Contains(operators, redirect.Op) && (redirect.N == nil || redirect.N.Value != "0")
+	operators := []syntax.RedirOperator{syntax.RdrOut, syntax.AppOut, syntax.RdrClob, syntax.DplOut, syntax.RdrAll, syntax.AppAll}
+	return slices.Contains(operators, redirect.Op) && (redirect.N == nil || strings.Trim(redirect.N.Value, "0") != "")
 }
 
 // runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
 func runsInput(argv []string) bool {
 	isStdinOption := func(word string) bool { // sudo accepts abbreviations
-		return len(word) > len("--") && strings.HasPrefix("--stdin", strings.ReplaceAll(word, `\`, ""))
+		return word == "--st" || strings.HasPrefix(strings.ReplaceAll(word, `\`, ""), "--std")
 	}
 	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) { // sudo reads a password first
 		return false
