@@ -72,6 +72,7 @@ func TestWithoutValues(t *testing.T) {
 		`printf -v A "$(cat)" <<<one`:                  `printf -v A "$(cat)" <<<***`,
 		`A=$(B=$(echo one) echo)`:                      `A=$(B=$(echo ***) echo)`,
 		`A=$(sh <<<ls >|b; sh <<<one 00>&3)`:           `A=$(sh <<<ls >|b; sh <<<*** 00>&3)`,
+		`A=$(sudo --s\t sh <<<one)`:                    `A=$(sudo --s\t sh <<<***)`,
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,

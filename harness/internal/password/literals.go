@@ -165,7 +165,8 @@ func isOutput(redirect *syntax.Redirect) bool {
 // runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
 func runsInput(argv []string) bool {
 	isStdinOption := func(word string) bool { // sudo accepts abbreviations
-		return word == "--st" || strings.HasPrefix(strings.ReplaceAll(word, `\`, ""), "--std")
+		word = strings.ReplaceAll(word, `\`, "")
+		return word == "--st" || strings.HasPrefix(word, "--std")
 	}
 	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) { // sudo reads a password first
 		return false
