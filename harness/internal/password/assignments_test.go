@@ -73,6 +73,8 @@ func TestWithoutValues(t *testing.T) {
 		`A=$(B=$(echo one) echo)`:                      `A=$(B=$(echo ***) echo)`,
 		`A=$(sh <<<ls >|b; sh <<<one 00>&3)`:           `A=$(sh <<<ls >|b; sh <<<*** 00>&3)`,
 		`A=$(sudo --s\t sh <<<one)`:                    `A=$(sudo --s\t sh <<<***)`,
+		`A=$(sudo --st{d,d}in sh <<<one)`:              `A=$(sudo --st{d,d}in sh <<<***)`,
+		`A=$(sudo -u b sh -s -- -S <<<ls)`:             `A=$(sudo -u b sh -s -- -S <<<ls)`,
 		`mapfile A <<<one`:                             `mapfile A <<<***`,
 		`printf -v A one; printf -v; printf two`:       `printf -v A ***; printf -v; printf two`,
 		`A=$(command -p echo one)$(\echo two)`:         `A=$(command -p echo ***)$(\echo ***)`,

@@ -164,16 +164,15 @@ func isOutput(redirect *syntax.Redirect) bool {
 
 // runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
 func runsInput(argv []string) bool {
-	isStdinOption := func(word string) bool { // sudo accepts abbreviations
-		word = strings.ReplaceAll(word, `\`, "")
-		return word == "--st" || strings.HasPrefix(word, "--std")
-	}
-	if shellscan.HasShort(argv, 'S') || slices.ContainsFunc(argv, isStdinOption) { // sudo reads a password first
-		return false
+	// With -S or --stdin, sudo reads a password first. It accepts abbreviations, so any long option counts.
+	mayAskForPassword := func(word string) bool {
+		isExpanded := strings.ContainsAny(word, `\{*?[`)
+		return isExpanded || strings.HasPrefix(word, "--") || shellscan.HasShort([]string{word}, 'S')
 	}
 	return slices.ContainsFunc(shellscan.Of(argv), func(c shellscan.Call) bool {
+		beforeShell := argv[:max(0, len(argv)-len(c.Args)-1)]
 		isDirect := len(c.Wrappers) == 0 || slices.Equal(c.Wrappers, []string{"sudo"})
-		return isDirect && c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program)
+		return isDirect && c.Is(shellscan.OpensShell) && shellscan.IsShell(c.Program) && !slices.ContainsFunc(beforeShell, mayAskForPassword)
 	})
 }
 
