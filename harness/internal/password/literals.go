@@ -164,7 +164,8 @@ func isOutput(redirect *syntax.Redirect) bool {
 
 // runsInput reports whether a command is a shell that runs all of its input, directly or with sudo.
 func runsInput(argv []string) bool {
-	// With -S or --stdin, sudo reads a password first. It accepts abbreviations, so any long option counts.
+	// With -S or --stdin, sudo reads a password first. It accepts abbreviations, so any long option counts. So does a
+	// word that the shell changes, because it may become one of them.
 	mayAskForPassword := func(word string) bool {
 		isExpanded := strings.ContainsAny(word, `\{*?[`)
 		return isExpanded || strings.HasPrefix(word, "--") || shellscan.HasShort([]string{word}, 'S')

@@ -74,7 +74,7 @@ type trace struct {
 	rounds          map[string]int // how often each such command ran
 	secrets         secrets
 	hidden          hiddenEcho
-	inFiles, inEval password.Substitutions // see hideValues
+	inFiles, inEval password.Substitutions // of the sourced files, and of what the script itself evaluates
 	rests           map[string][]string    // the parts of a long command, by the ID of the process that sends them
 	mayLag          bool                   // output may arrive after the events of later commands
 	hasOwnOutput    bool                   // the last command's output cannot have the rest of an earlier value
