@@ -61,7 +61,7 @@ func (c container) interpreter(p process, params []string) (*interp.Runner, erro
 		interp.StdIO(p.streams.In, p.streams.Out, p.streams.Err),
 		interp.ExecHandlers(func(interp.ExecHandlerFunc) interp.ExecHandlerFunc { return c.runForShell }),
 		interp.CallHandler(func(_ context.Context, args []string) ([]string, error) {
-			if args[0] == "umask" || args[0] == "ulimit" { // the interpreter lacks them
+			if args[0] == "umask" || args[0] == "ulimit" { // the interpreter cannot apply them to programs
 				return []string{":"}, nil
 			}
 			return args, nil

@@ -27,7 +27,7 @@ func (s *script) pidOf(_ context.Context, c call) error {
 	return err
 }
 
-// ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which always fails.
+// ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which knows only its own jobs.
 const ourKill = "/bin/kill"
 
 func redirectKill(_ context.Context, args []string) ([]string, error) {

@@ -196,10 +196,10 @@ func readAndRun(ctx context.Context, r *interp.Runner, stdin io.Reader, stderr i
 	var misread error
 	for stmts, err := range p.InteractiveSeq(&lineByLine{r: ctxio.Reader(ctx, stdin)}) {
 		if err != nil {
-			misread = err // do not break, because the iterator would yield once more
-			continue
+			misread = err
+			break
 		}
-		if misread != nil || p.Incomplete() {
+		if p.Incomplete() {
 			continue
 		}
 		for _, stmt := range stmts {

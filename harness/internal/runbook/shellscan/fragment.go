@@ -15,8 +15,6 @@ import (
 var endings = []string{"\ndo x; done", "\nx; done", "\nthen x; fi", "\nx; fi", "\nx; }", "\nesac", "\nx", `"`, `'`, ")", `)"`}
 
 var (
-	// openDocument matches the parser's error for a here-document without its end.
-	openDocument = lazyregexp.New("^unclosed here-document .(.*).$")
 	// documentStart matches the redirection of a here-document, but no here-string and no shift of a number.
 	documentStart = lazyregexp.New(`(^|[^<])<<-?\s*['"\\]?[A-Za-z_]`)
 	// outerSyntax matches the parts of a line that belong to a compound command around it: the "el" of elif, other keywords, and
@@ -51,8 +49,8 @@ func (r *reader) fragment(s source, problem error, in scope) {
 // completed parses text with each of the endings appended, and returns the first syntax tree that results, or nil.
 func completed(text string, problem error) *syntax.File {
 	candidates := endings
-	if e, ok := errors.AsType[syntax.ParseError](problem); ok && openDocument.MatchString(e.Text) {
-		candidates = []string{"\n" + openDocument.FindStringSubmatch(e.Text)[1]}
+	if open, ok := errors.AsType[openDocumentError](problem); ok {
+		candidates = []string{"\n" + open.delimiter}
 	} else if !syntax.IsIncomplete(problem) {
 		return nil
 	}

@@ -16,7 +16,11 @@ func ParsePOSIX(name, text string) (*syntax.File, error) {
 }
 
 func parseAs(dialect syntax.LangVariant, name, text string) (*syntax.File, error) {
-	return syntax.NewParser(syntax.Variant(dialect)).Parse(strings.NewReader(text), name)
+	file, err := syntax.NewParser(syntax.Variant(dialect)).Parse(strings.NewReader(text), name)
+	if err == nil {
+		err = checkDocuments(name, text, file)
+	}
+	return file, err
 }
 
 // parseAny returns nil if the text is not a script in any dialect.
@@ -33,18 +37,17 @@ func parseAny(text string) *syntax.File {
 // missing until the next one has been read.
 func Statements(text string) iter.Seq2[*syntax.Stmt, error] {
 	return func(yield func(*syntax.Stmt, error) bool) {
-		more := true // the parser yields its error even after the loop has ended
-		syntax.NewParser().StmtsSeq(strings.NewReader(text))(func(stmt *syntax.Stmt, err error) bool {
-			more = more && yield(stmt, err)
-			return more
-		})
+		var read syntax.File
+		for stmt, err := range syntax.NewParser().StmtsSeq(strings.NewReader(text)) {
+			if !yield(stmt, err) || err != nil {
+				return
+			}
+			read.Stmts = append(read.Stmts, stmt)
+		}
+		if err := checkDocuments("", text, &read); err != nil {
+			yield(nil, err)
+		}
 	}
-}
-
-// Incomplete reports whether a shell would ask for another line.
-func Incomplete(text string) bool {
-	_, err := Parse("", text)
-	return syntax.IsIncomplete(err) || strings.HasSuffix(text, "\\\n")
 }
 
 // Variable is one expansion of a variable.
