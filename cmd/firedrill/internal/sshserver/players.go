@@ -2,6 +2,7 @@ package sshserver
 
 import (
 	"bytes"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -87,7 +88,9 @@ func readKeys(path string) (keys []ssh.PublicKey, err error) {
 // parseKey refuses options and certificates, because their restrictions would not be enforced.
 func parseKey(line string) (ssh.PublicKey, error) {
 	key, _, options, _, err := ssh.ParseAuthorizedKey([]byte(line))
-	if err != nil {
+	if keyType := typeOf(line); err != nil && keyType != "" && !isSupported(keyType) {
+		return nil, unsupportedType(keyType)
+	} else if err != nil {
 		return nil, errors.New("is not a public key")
 	}
 	if len(options) > 0 {
@@ -96,9 +99,31 @@ func parseKey(line string) (ssh.PublicKey, error) {
 	if _, isCertificate := key.(*ssh.Certificate); isCertificate {
 		return nil, errors.New("is a certificate, which is not supported")
 	}
-	// An RSA key has the type ssh-rsa, but signs with algorithms of other names (RFC 8332).
-	if key.Type() != ssh.KeyAlgoRSA && !slices.Contains(ssh.SupportedAlgorithms().PublicKeyAuths, key.Type()) {
-		return nil, fmt.Errorf("is a key of the type %s, which is not supported", key.Type())
+	if !isSupported(key.Type()) {
+		return nil, unsupportedType(key.Type())
 	}
 	return key, nil
+}
+
+// typeOf returns the type of a key that the library may not parse, such as ssh-dss, or "" if the line is no key. The encoded key
+// begins by repeating its type (RFC 4253, section 6.6).
+func typeOf(line string) string {
+	fields := strings.Fields(line)
+	if len(fields) < 2 {
+		return ""
+	}
+	wire, err := base64.StdEncoding.DecodeString(fields[1])
+	if err != nil || !bytes.HasPrefix(wire, ssh.Marshal(struct{ Type string }{fields[0]})) {
+		return ""
+	}
+	return fields[0]
+}
+
+func isSupported(keyType string) bool {
+	// An RSA key has the type ssh-rsa, but signs with algorithms of other names (RFC 8332).
+	return keyType == ssh.KeyAlgoRSA || slices.Contains(ssh.SupportedAlgorithms().PublicKeyAuths, keyType)
+}
+
+func unsupportedType(keyType string) error {
+	return fmt.Errorf("is a key of the type %s, which is not supported", keyType)
 }
