@@ -67,7 +67,7 @@ func printShortHelp(c *cobra.Command) {
 	description, _, _ := strings.Cut(c.Long, "\n\n")
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s\n\nExamples:\n%s\n\n", description, strings.Join(examples[:min(3, len(examples))], "\n\n"))
-	fmt.Fprintf(w, "Common flags:\n%s\nUsage:\n  %s\n\n", usual.FlagUsagesWrapped(flagsWidth(c)), c.UseLine())
+	fmt.Fprintf(w, "Common flags:\n%s\nUsage:\n  %s\n\n", usage.Flags(usual, flagsWidth(c)), c.UseLine())
 	fmt.Fprintf(w, "For all flags and details:\n  %s\n", usage.FullHelp(c))
 	printTopics(c)
 }
@@ -130,7 +130,7 @@ func printFullHelp(c *cobra.Command) {
 	section("Examples", c.Example)
 	section("Commands", listCommands(c, ""))
 	for _, group := range flagGroups(c) {
-		section(group.Name(), group.FlagUsagesWrapped(flagsWidth(c)))
+		section(group.Name(), usage.Flags(group, flagsWidth(c)))
 	}
 	use := c.UseLine()
 	if c.HasSubCommands() {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -99,7 +100,7 @@ func sectionOfCommand(c *cobra.Command, describedAt map[referenceRow]string) com
 func rowOfFlag(f *pflag.Flag) referenceRow {
 	alone := pflag.NewFlagSet("", pflag.ContinueOnError)
 	alone.AddFlag(f)
-	name, meaning, _ := strings.Cut(strings.TrimSpace(alone.FlagUsages()), "  ")
+	name, meaning, _ := strings.Cut(strings.TrimSpace(usage.Flags(alone, 0)), "  ")
 	return referenceRow{Key: name, Meaning: helpAsMarkdown(strings.Join(strings.Fields(meaning), " "))}
 }
 
