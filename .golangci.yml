@@ -72,6 +72,9 @@ linters:
       - linters: [errcheck]
         path: _test\.go$
         source: \.Close\(\)
+      # Debian 12 has age 1.1.1, which reads no post-quantum key. Existing archives have X25519 keys too.
+      - linters: [staticcheck]
+        text: SA1019.*GenerateX25519Identity
 
 issues:
   max-issues-per-linter: 0

@@ -125,6 +125,7 @@ func howToInstall(draft planfile.Draft, job suppliedJob) string {
 	}
 	return fmt.Sprintf("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
 		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
+		"     With age 1.4 or later, add -pq=false, so that an older age on the nodes can use the key.\n"+
 		"  2. Set the destination and the public key in %s.\n"+
 		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s\n"+moreOnInstalling,
 		draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)

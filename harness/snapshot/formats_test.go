@@ -286,6 +286,12 @@ func TestALimitIsNoVerdict(t *testing.T) {
 	expectError(t, deep, small, false, "more than 8 layers")
 }
 
+func TestPostQuantumKeyOpensAnArchive(t *testing.T) {
+	db, key := aSnapshot(t, 10), must(age.GenerateHybridIdentity())
+	encrypt := wrapper(func(w io.Writer) io.WriteCloser { return must(age.Encrypt(w, key.Recipient())) })
+	expectWhole(t, encrypt(db), db, snapshot.Unpacking{AgeIdentity: onDisk(t, []byte(key.String()))}, "age")
+}
+
 func TestKeysOfAge(t *testing.T) {
 	file := asAge(aSnapshot(t, 10))
 	key := func(text string) snapshot.Unpacking { return snapshot.Unpacking{AgeIdentity: onDisk(t, []byte(text))} }
