@@ -46,7 +46,7 @@ const (
 var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
-var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/internal", "mvdan.cc/sh/v3/pattern"}
+var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
 
 // realHosts are the packages that describe real hosts.
 var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/realhost", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
@@ -290,12 +290,19 @@ func crossed(p pkg, rules []border, standard map[string]bool) []string {
 			reached = p.Deps
 		}
 		for _, dep := range reached {
+			if isInternalToLibrary(dep) {
+				continue // only that library can import it, so a rule about the library covers it
+			}
 			if matches(b.never, dep, standard) && !matches(b.save, dep, standard) && !matches(shared, dep, standard) {
 				lines = append(lines, fmt.Sprintf("%s reaches %s: %s", p.ImportPath, dep, b.why))
 			}
 		}
 	}
 	return lines
+}
+
+func isInternalToLibrary(importPath string) bool {
+	return !within(module, importPath) && slices.Contains(strings.Split(importPath, "/"), "internal")
 }
 
 func matches(patterns []string, importPath string, standard map[string]bool) bool {

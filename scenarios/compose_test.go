@@ -22,8 +22,8 @@ func composeCases() []drillCase {
 		onH1      = "--rate 40 --on h1"
 		onDB1     = "--rate 40 --on db-1"
 		stack     = composeProjects + "../teams/stack"
-		onStack   = "--rate 40 --on app-1 --etcd-version " + embedded.Version
 	)
+	onStack := "--rate 40 --on app-1 --etcd-version " + embedded.Version
 	cases := casesOf(
 		realDrill{name: "restarts-reader", scenario: "data-lost", cluster: stack, runbook: "../restarts-reader.sh", flags: onStack},
 		realDrill{name: "opened-port", scenario: "data-lost", cluster: composeProjects + "opened-port", runbook: "opens-port.sh", flags: onH1,

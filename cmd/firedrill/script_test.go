@@ -81,6 +81,7 @@ func runScripts(t *testing.T, dir string, env ...string) {
 			// Beneath $WORK the path of a desk's socket may be longer than a socket's can be.
 			tmp, err := os.MkdirTemp("", "")
 			e.Setenv("TMPDIR", tmp)
+			e.Setenv("BUILT_IN_VERSION", embedded.Version)
 			e.Setenv("XDG_CONFIG_HOME", filepath.Join(e.WorkDir, ".config")) // for the private salt
 			e.Defer(func() { _ = os.RemoveAll(tmp) })
 			return err

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.etcd.io/etcd/api/v3/version"
 )
 
 func TestScripts(t *testing.T) {
@@ -31,7 +33,7 @@ func TestScripts(t *testing.T) {
 		{"no /dev/null needed", "echo lost > /dev/null; cat < /dev/null; etcdctl version 2> /dev/null | cat > /dev/null", 0, "", ""},
 		{"here-document", "cat > /tmp/doc <<'EOF'\na $b\nEOF\ncat /tmp/doc", 0, "a $b\n", ""},
 		{"pipes", "printf 'b\\na\\n' | cat | cat", 0, "b\na\n", ""},
-		{"real etcd tools", "etcdutl version", 0, "etcdutl version: 3.7.3\nAPI version: 3.7\n", ""},
+		{"real etcd tools", "etcdutl version", 0, "etcdutl version: " + version.Version + "\nAPI version: " + version.APIVersion + "\n", ""},
 		{"a killed command", "kill_me() { etcdctl --endpoints=127.0.0.1:1 watch x & sleep 0.1; }; kill_me; echo done", 0, "done\n", ""},
 		{"relative paths", "mkdir -p /tmp/rel && cd /tmp/rel && echo 1 > a && cp a b && mv b c && cat c && rm a && ls", 0, "1\nc\n", ""},
 		{"environment", "export A=1; B=2; C=3 etcdctl version > /dev/null; echo $A$B$C", 0, "12\n", ""},

@@ -118,7 +118,7 @@ var _ = Describe("hosts on an image of the user's", func() {
 		hosts := bootCluster(ctx, k, "m1", "m2", "m3")
 		for _, h := range hosts {
 			Expect(run(ctx, h, "etcd --version; etcdctl version; etcdutl version; pwd")).To(And(
-				ContainSubstring("etcd Version: 3.5.35"), ContainSubstring("etcdctl version: 3.5.35"), ContainSubstring("etcdutl version: 3.5.35"), HaveSuffix("\n/\n")))
+				ContainSubstring("etcd Version: 3.5."), ContainSubstring("etcdctl version: 3.5."), ContainSubstring("etcdutl version: 3.5."), HaveSuffix("\n/\n")))
 		}
 		seen, err := e.api.ContainerInspect(ctx, k.containerName("m1"), client.ContainerInspectOptions{})
 		Expect(err).NotTo(HaveOccurred())

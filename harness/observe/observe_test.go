@@ -16,6 +16,7 @@ import (
 	"google.golang.org/grpc"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/version"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
@@ -96,7 +97,7 @@ func TestMembersWithAndWithoutQuorum(t *testing.T) {
 		t.Errorf("whole without m3: %q", hosts)
 	}
 	for i, v := range Members(t.Context(), targets) {
-		if v.Error != "" || v.Host != targets[i].Host || len(v.Members) != 3 || !v.Serves || v.Leader == 0 || v.Version != "3.7.3" || v.Revision != 2 || len(v.Alarms) != 0 {
+		if v.Error != "" || v.Host != targets[i].Host || len(v.Members) != 3 || !v.Serves || v.Leader == 0 || v.Version != version.Version || v.Revision != 2 || len(v.Alarms) != 0 {
 			t.Errorf("%+v", v)
 		}
 		if !slices.ContainsFunc(v.Members, func(m harness.Member) bool { return m.ID == v.MemberID && m.Name == v.Host }) {
