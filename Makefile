@@ -7,7 +7,7 @@ export GOFLAGS
 GO         ?= go
 # The compiler and the linters are faster if they collect garbage less often. Live drills run without this.
 COMPILE    ?= env GOGC=400 $(GO)
-GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 SHELLCHECK ?= shellcheck
 APIDIFF    ?= $(COMPILE) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26" # go.mod names the oldest that works, and a release has the newest patches
+          go-version: "1.27" # go.mod names the oldest that works, and a release has the newest patches
           check-latest: true
       - run: echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
       - run: sudo apt-get update && sudo apt-get install -y debian-archive-keyring # for the BusyBox of the image

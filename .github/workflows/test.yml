@@ -28,7 +28,7 @@ jobs:
           fetch-depth: 0 # the test of an upgrade builds a release
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           check-latest: true # fixtures/controlplane needs a recent patch
           cache: false # the tests run as root, whose caches it would not keep
       # Disks that can fail and the Kubernetes node need root. Ubuntu has no Debian mirror, so real hosts are built on

@@ -20,7 +20,7 @@ func TestReleaseCollectsLicencesAndRefusesAModuleWithoutOne(t *testing.T) {
 		"go": `case $* in
 version*) printf '\tdep\texample.org/Lib\t%s\th1:\n' "$BUILT" ;;
 list*) echo example.org/Lib v1.0.0 lib ;;
-*GOVERSION) echo go1.26.0 ;;
+*GOVERSION) echo go1.27.0 ;;
 *GOROOT) echo root ;;
 esac`,
 		"root/LICENSE":       "terms of Go",

@@ -12,11 +12,8 @@ import (
 // releasedSchemas are the checksums of the schemas of 8eb1ec5, 34ccbfc and 2a8ddb1.
 var releasedSchemas = []string{"77bf2cb72983bc4e", "10b5793b0b8f1bfc", "eba39f43ffcb78d9"}
 
-// lastUnstampedWorkflow is the checksum of example/github.yml in 2a8ddb1.
-const lastUnstampedWorkflow = "de39d4fdb7a33e9c"
-
-// releasedWorkflows are the checksums of that file from b4bb7dd to 2a8ddb1.
-var releasedWorkflows = []string{"2aeafda10fae0984", "fbca5b604729737f", "794f24000874b39a", "d120fd4987a09133", lastUnstampedWorkflow}
+// releasedWorkflows are the checksums of example/github.yml from b4bb7dd to 2a8ddb1.
+var releasedWorkflows = []string{"2aeafda10fae0984", "fbca5b604729737f", "794f24000874b39a", "d120fd4987a09133", "de39d4fdb7a33e9c"}
 
 // workflowSettings match the parts that workflowFor fills in.
 var workflowSettings = []*lazyregexp.Regexp{
@@ -36,11 +33,6 @@ func isReleasedWorkflow(text, fresh string) bool {
 // archivesBackups reports whether a workflow uploads all evidence of its drills, as those before 2a8ddb1 do.
 func archivesBackups(workflow string) bool {
 	return strings.Contains(workflow, `firedrill test --out "$RUNNER_TEMP/evidence"`) && !strings.Contains(workflow, "/backups")
-}
-
-// hasCurrentBase reports whether an edited workflow without a stamp began as today's.
-func hasCurrentBase(workflow string) bool {
-	return checksumOf(exampleWorkflow) == lastUnstampedWorkflow && strings.Contains(workflow, "-path '*/backups/*'")
 }
 
 // installCall matches a line of the released page that installs the job on one host. The release may have written it, or the user.

@@ -121,7 +121,7 @@ func (u *Update) planWorkflow(cluster string) error {
 		u.Notes = append(u.Notes, f.path+" does not exist; to update a CI job of your own, read `firedrill help run-in-ci`")
 	case isUnedited(f.text), stampOf(f.text) == "" && isReleasedWorkflow(f.text, fresh):
 		u.write(f, fresh)
-	case stampOf(f.text) == stampOf(fresh), stampOf(f.text) == "" && hasCurrentBase(f.text):
+	case stampOf(f.text) == stampOf(fresh):
 		u.Kept = append(u.Kept, f.path)
 	case archivesBackups(f.text):
 		u.propose(f, fresh, "it has edits, and still "+archivedBackups)

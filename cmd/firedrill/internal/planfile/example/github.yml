@@ -52,7 +52,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26" # the latest patch release; go.mod specifies the minimum version
+          go-version: "1.27" # the latest patch release; go.mod specifies the minimum version
           check-latest: true
           cache-dependency-path: .firedrill/go.sum
       # Move firedrill's source out of the checkout, because a drill copies the directory of its runbook.
