@@ -3,6 +3,7 @@ package harness
 import (
 	"fmt"
 	"iter"
+	"strings"
 	"time"
 )
 
@@ -64,24 +65,25 @@ type Operation struct {
 func (o *Operation) SentAt() time.Duration { return max(o.Call, o.Sent) }
 
 func (o Operation) String() string {
-	text := fmt.Sprintf("#%d %s by %s at %.3fs", o.ID, o.Kind, o.Client, o.Call.Seconds())
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("#%d %s by %s at %.3fs", o.ID, o.Kind, o.Client, o.Call.Seconds()))
 	if o.SentAt() >= o.Call+time.Millisecond {
-		text += fmt.Sprintf(", sent at %.3fs", o.SentAt().Seconds())
+		text.WriteString(fmt.Sprintf(", sent at %.3fs", o.SentAt().Seconds()))
 	}
 	if o.Read != nil {
-		text += o.Read.String()
+		text.WriteString(o.Read.String())
 	}
 	for _, e := range o.Effects {
 		verb := "put"
 		if e.Delete {
 			verb = "delete"
 		}
-		text += fmt.Sprintf(", %s %s", verb, e.Key)
+		text.WriteString(fmt.Sprintf(", %s %s", verb, e.Key))
 	}
 	if o.Outcome == Acked {
-		return text + fmt.Sprintf(": acked at %.3fs, revision %d by member %x of cluster %x in term %d", o.Return.Seconds(), o.Revision, o.MemberID, o.ClusterID, o.Term)
+		return text.String() + fmt.Sprintf(": acked at %.3fs, revision %d by member %x of cluster %x in term %d", o.Return.Seconds(), o.Revision, o.MemberID, o.ClusterID, o.Term)
 	}
-	return text + fmt.Sprintf(": %s at %.3fs (%s)", o.Outcome, o.Return.Seconds(), o.Error)
+	return text.String() + fmt.Sprintf(": %s at %.3fs (%s)", o.Outcome, o.Return.Seconds(), o.Error)
 }
 
 // Read is a key as a client read it.

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 )
@@ -21,16 +22,17 @@ func (p ReplaceCorrupt) Steps(hosts []string) ([]harness.Step, error) {
 	on := harness.Hosts(others[0])
 	detection := harness.Source{Document: CorruptMember.Document, Section: "latest revision hash check"}
 	// The read waits until the member has applied the revision.
-	compare := `digest() { "$@" get quorum >&2 && line=$("$@" --command-timeout=60s endpoint hashkv --rev={{known "revision"}}) && echo "$line" >&2 && set -- $line && echo "${2%,}"; }
-good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}) || exit 1`
+	var compare strings.Builder
+	compare.WriteString(`digest() { "$@" get quorum >&2 && line=$("$@" --command-timeout=60s endpoint hashkv --rev={{known "revision"}}) && echo "$line" >&2 && set -- $line && echo "${2%,}"; }
+good=$(digest {{etcdctl name}}) && suspect=$(digest {{etcdctl "` + p.Host + `"}}) || exit 1`)
 	for _, h := range others[1:] {
-		compare += "\n" + `other=$(digest {{etcdctl "` + h + `"}}) || exit 1
-[ "$other" = "$good" ] || { echo "` + h + ` differs from {{name}}: restore the whole cluster"; exit 1; }`
+		compare.WriteString("\n" + `other=$(digest {{etcdctl "` + h + `"}}) || exit 1
+[ "$other" = "$good" ] || { echo "` + h + ` differs from {{name}}: restore the whole cluster"; exit 1; }`)
 	}
-	compare += "\n" + `[ "$suspect" != "$good" ] || { echo "all members have the same data"; exit 1; }`
+	compare.WriteString("\n" + `[ "$suspect" != "$good" ] || { echo "all members have the same data"; exit 1; }`)
 	return append([]harness.Step{
 		currentRevision(on, detection),
-		{Name: "find the member whose hash differs", From: detection, On: on, Precondition: true, Do: harness.Script(compare),
+		{Name: "find the member whose hash differs", From: detection, On: on, Precondition: true, Do: harness.Script(compare.String()),
 			Why: "the leader's periodic corruption check compares the same hashes, but is disabled by default"},
 	}, replaceInPlace(p.Host, others, hosts)...), nil
 }

@@ -43,12 +43,13 @@ func (j join) steps() []harness.Step {
 
 // listed succeeds when the etcd of one host lists each of the others as started.
 func listed(through string, hosts ...string) harness.Script {
-	text := `list=$({{etcdctl "` + through + `"}} member list) && echo "$list"`
+	var text strings.Builder
+	text.WriteString(`list=$({{etcdctl "` + through + `"}} member list) && echo "$list"`)
 	for _, h := range hosts {
-		text += ` &&
-case "$list" in *", started, ` + h + `, "*) ;; *) echo "` + h + ` has not joined yet"; exit 1 ;; esac`
+		text.WriteString(` &&
+case "$list" in *", started, ` + h + `, "*) ;; *) echo "` + h + ` has not joined yet"; exit 1 ;; esac`)
 	}
-	return harness.Script(text)
+	return harness.Script(text.String())
 }
 
 // healthy succeeds when every host's etcd is healthy.

@@ -12,16 +12,17 @@ const etcdIsStopped = harness.Script("! pidof etcd")
 // writeManifest returns a script that writes a host's static Pod manifest to path. If host is "", it uses the host on which the
 // step runs. Each change overrides a flag, as "name=value", and may contain template calls.
 func writeManifest(path, host string, changes ...string) harness.Script {
-	call := "{{manifest "
+	var call strings.Builder
+	call.WriteString("{{manifest ")
 	if host == "" {
-		call += "name"
+		call.WriteString("name")
 	} else {
-		call += `"` + host + `"`
+		call.WriteString(`"` + host + `"`)
 	}
 	for _, c := range changes {
-		call += " " + argument(c)
+		call.WriteString(" " + argument(c))
 	}
-	return harness.Script("cat > " + path + " <<'EOF'\n" + call + "}}EOF")
+	return harness.Script("cat > " + path + " <<'EOF'\n" + call.String() + "}}EOF")
 }
 
 // startWith writes a host's manifest to a temporary file and renames it, so that the kubelet never reads a partial file.
@@ -32,18 +33,19 @@ func startWith(host string, changes ...string) harness.Script {
 // argument turns text with template calls in it into one template argument:
 // `a={{f "x"}}b` becomes (print "a=" (f "x") "b").
 func argument(text string) string {
-	out := "(print"
+	var out strings.Builder
+	out.WriteString("(print")
 	for text != "" {
 		literal, rest, call := strings.Cut(text, "{{")
 		if literal != "" {
-			out += " `" + literal + "`"
+			out.WriteString(" `" + literal + "`")
 		}
 		if !call {
 			break
 		}
 		var inner string
 		inner, text, _ = strings.Cut(rest, "}}")
-		out += " (" + inner + ")"
+		out.WriteString(" (" + inner + ")")
 	}
-	return out + ")"
+	return out.String() + ")"
 }

@@ -44,7 +44,7 @@ func TestOnlyARecentAndLastingErrorIsShownBeforeTheStop(t *testing.T) {
 
 func TestAFailedLineOfTheWorkstationIsShownOnce(t *testing.T) {
 	ev, stop := stoppedAfter()
-	ev.FailedLines = []harness.FailedLine{{StepFailure: harness.StepFailure{Place: "r.sh:2", ExitCode: 2, Output: "ls: no such file"}, Looks: true}}
+	ev.FailedLines = []harness.FailedLine{{Place: "r.sh:2", ExitCode: 2, Output: "ls: no such file", Looks: true}}
 	got := failedJustBefore(ev, stop, nil)
 	if got == nil || got.Place != "r.sh:2" {
 		t.Fatalf("got %+v, want r.sh:2", got)

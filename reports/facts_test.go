@@ -61,9 +61,9 @@ func TestExpectedFailuresDoNotHideTheFirstFailedChange(t *testing.T) {
 	}))
 
 	ev.FailedLines = []harness.FailedLine{
-		{StepFailure: harness.StepFailure{Place: "run.sh:7", Command: "ssh db-2 systemctl stop etcd", ExitCode: 255}, At: ms(100)},
-		{StepFailure: harness.StepFailure{Place: "run.sh:8", Command: "grep -q x list", ExitCode: 1}, At: ms(101), Looks: true},
-		{StepFailure: harness.StepFailure{Place: "run.sh:9", Command: `cp "$f" .`, Expanded: "cp a.db .", ExitCode: 1}, At: ms(102)},
+		{Place: "run.sh:7", Command: "ssh db-2 systemctl stop etcd", ExitCode: 255, At: ms(100)},
+		{Place: "run.sh:8", Command: "grep -q x list", ExitCode: 1, At: ms(101), Looks: true},
+		{Place: "run.sh:9", Command: `cp "$f" .`, Expanded: "cp a.db .", ExitCode: 1, At: ms(102)},
 	}
 	g.Expect(first()).To(HaveField("Command", "cp a.db ."), "an earlier failure on the workstation")
 }
@@ -141,7 +141,7 @@ func TestAStoppedMemberHasItsLineAndNoLastWords(t *testing.T) {
 	ev := runbookEvidence()
 	ev.Down = []harness.DownMember{{Host: "m1", State: "etcd.service is inactive", LastWords: journal}}
 	stop := addCall(ev, "run.sh:3", harness.StepCall{Action: harness.ActionStop})
-	ev.Exits = []harness.HostExit{{Host: "m1", At: stop.At + ms(1), EtcdExit: harness.EtcdExit{Asked: true}}}
+	ev.Exits = []harness.HostExit{{Host: "m1", At: stop.At + ms(1), Asked: true}}
 	g.Expect(violatedBy(ev).Facts.Down[0]).To(And(HaveField("State", "it was stopped by run.sh:3, and not started again"), HaveField("LastWords", "")))
 
 	addCall(ev, "run.sh:4", harness.StepCall{Action: harness.ActionStart})

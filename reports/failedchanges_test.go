@@ -28,7 +28,7 @@ func TestOnlyChangesThatNeverSucceededAreListed(t *testing.T) {
 	add("m3", "pidof etcd", 1).Looks = true
 	add("m3", "sleep 9; reboot", 255).Error = "it was interrupted"
 	add("m3", "mkdir /restore", 1).Tolerated = true
-	ev.FailedLines = []harness.FailedLine{{StepFailure: harness.StepFailure{Command: "mkdir out", ExitCode: 1}, Tolerated: true}}
+	ev.FailedLines = []harness.FailedLine{{Command: "mkdir out", ExitCode: 1, Tolerated: true}}
 
 	g.Expect(reports.New(ev, nil, nil, reports.Timings{}).FailedChanges).To(BeEmpty(), "the runbook did not complete")
 	ev.Procedure.Completed = true

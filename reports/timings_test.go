@@ -146,8 +146,8 @@ func TestCauses(t *testing.T) {
 		"one on all hosts at once":   {steps: []harness.StepRecord{{Name: "stop etcd", Host: "m1", At: ms(1990), Took: ms(20)}, {Name: "stop etcd", Host: "m2", At: ms(1990), Took: ms(30)}}, want: "stop etcd (m1, m2)"},
 		"one that was over by then":  {steps: []harness.StepRecord{{Name: "member add m2", At: ms(1500), Took: ms(8)}}, want: "after member add m2"},
 		"one that came later":        {steps: []harness.StepRecord{{Name: "member add m2", At: ms(2500), Took: ms(8)}}, want: "after kill etcd on m1"},
-		"an etcd that ended":         {exits: []harness.HostExit{{Host: "m2", At: ms(2010), EtcdExit: harness.EtcdExit{Code: 2}}}, want: "etcd on m2 exited with status 2"},
-		"an etcd that was to end":    {exits: []harness.HostExit{{Host: "m2", At: ms(2010), EtcdExit: harness.EtcdExit{Asked: true}}}, want: "after kill etcd on m1"},
+		"an etcd that ended":         {exits: []harness.HostExit{{Host: "m2", At: ms(2010), Code: 2}}, want: "etcd on m2 exited with status 2"},
+		"an etcd that was to end":    {exits: []harness.HostExit{{Host: "m2", At: ms(2010), Asked: true}}, want: "after kill etcd on m1"},
 		"nothing but what came last": {want: "after kill etcd on m1"},
 		"a strike within the gap":    {struck: ms(2500), want: "kill etcd on m1"},
 	} {

@@ -22,68 +22,53 @@ type replacementDrill struct {
 }
 
 var replacementDrills = []replacementDrill{
-	{kind: harness.ReplacementBooted, members: []string{"m1", "m2", "m3"}, also: expectStartsWithoutData("m2", "m3"), realDrill: realDrill{
-		name: "booted and stopped first", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-crictl.sh",
-	}},
-	{kind: harness.ReplacementBooted, also: expectStartsWithoutData("m1"), realDrill: realDrill{
+	{kind: harness.ReplacementBooted, members: []string{"m1", "m2", "m3"}, also: expectStartsWithoutData("m2", "m3"),
+		name: "booted and stopped first", scenario: "quorum-lost", cluster: "kubeadm", runbook: "kubeadm-crictl.sh"},
+	{kind: harness.ReplacementBooted, also: expectStartsWithoutData("m1"),
 		name: "booted and taken for unused", scenario: "quorum-lost", cluster: "systemd", runbook: replacementRunbooks + "expects-no-data.sh",
-		flags: "--members 1 --on m1", catches: "procedure-completed", place: "expects-no-data.sh:6",
-	}},
+		flags: "--members 1 --on m1", catches: "procedure-completed", place: "expects-no-data.sh:6"},
 
-	{kind: harness.ReplacementEmpty, members: []string{"m1", "m2", "m3"}, realDrill: realDrill{
+	{kind: harness.ReplacementEmpty, members: []string{"m1", "m2", "m3"},
 		name: "empty and configured", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "configure-and-join.sh",
-		flags: "--arg {victim-id}",
-	}},
-	{kind: harness.ReplacementEmpty, members: []string{"m1", "m2", "m3"}, realDrill: realDrill{
+		flags: "--arg {victim-id}"},
+	{kind: harness.ReplacementEmpty, members: []string{"m1", "m2", "m3"},
 		name: "empty with new disks", scenario: "member-lost", cluster: "testdata/own-disks", runbook: "joins-with-new-disks.sh",
-		flags: "--victim db-3 --arg {victim-id}",
-	}},
-	{kind: harness.ReplacementEmpty, realDrill: realDrill{
+		flags: "--victim db-3 --arg {victim-id}"},
+	{kind: harness.ReplacementEmpty,
 		name: "empty and taken for configured", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id} --arg m3", catches: "procedure-completed", cause: "does not install /etc/default/etcd",
-	}},
+		flags: "--arg m1 --arg {victim-id} --arg m3", catches: "procedure-completed", cause: "does not install /etc/default/etcd"},
 
-	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"}, realDrill: realDrill{
+	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"},
 		name: "new with Docker", scenario: "member-lost", cluster: "docker", runbook: "docker-new-machine.sh",
-		flags: "--victim m3 --arg {survivor} --arg {victim-id} --arg {replacement}",
-	}},
-	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"}, realDrill: realDrill{
+		flags: "--victim m3 --arg {survivor} --arg {victim-id} --arg {replacement}"},
+	{kind: harness.ReplacementNew, members: []string{"m1", "m2", "m4"},
 		name: "new with TLS and addresses", scenario: "member-lost", cluster: "tls", runbook: replacementRunbooks + "join-with-tls.sh",
-		flags: "--arg {victim-id} --arg {replacement-address}",
-	}},
-	{kind: harness.ReplacementNew, realDrill: realDrill{
+		flags: "--arg {victim-id} --arg {replacement-address}"},
+	{kind: harness.ReplacementNew,
 		name: "new and added with the old URL", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "members-are", cause: "member at http://m3:2380",
-	}},
+		flags: "--arg m1 --arg {victim-id} --arg {replacement} --arg http://m3:2380", catches: "members-are", cause: "member at http://m3:2380"},
 
-	{kind: harness.ReplacementNone, members: []string{"m1"}, also: expectSplitBrain(harness.Violated), realDrill: realDrill{
-		name: "none and the survivor restored", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-on-hosts.sh", flags: "--arg m1",
-	}},
-	{kind: harness.ReplacementNone, members: []string{"m1", "m2"}, realDrill: realDrill{
+	{kind: harness.ReplacementNone, members: []string{"m1"}, also: expectSplitBrain(harness.Violated),
+		name: "none and the survivor restored", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-on-hosts.sh", flags: "--arg m1"},
+	{kind: harness.ReplacementNone, members: []string{"m1", "m2"},
 		name: "none and the member removed", scenario: "member-lost", cluster: "kubeadm", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id}",
-	}},
-	{kind: harness.ReplacementNone, realDrill: realDrill{
+		flags: "--arg m1 --arg {victim-id}"},
+	{kind: harness.ReplacementNone,
 		name: "none and three members restored", scenario: "quorum-lost", cluster: "docker", runbook: replacementRunbooks + "restores-three-members.sh",
-		flags: "--on m1", catches: "procedure-completed", place: "restores-three-members.sh:8",
-	}},
+		flags: "--on m1", catches: "procedure-completed", place: "restores-three-members.sh:8"},
 
-	{kind: harness.ReplacementPrepared, realDrill: realDrill{
+	{kind: harness.ReplacementPrepared,
 		name: "prepared and rebooted", scenario: "quorum-lost", cluster: "systemd", runbook: replacementRunbooks + "reboots-first.sh",
-		catches: "cut-at-snapshot", cause: "2 empty members on m2 and m3 formed a majority",
-	}},
-	{kind: harness.ReplacementPrepared, members: []string{"m1", "m2", "m3"}, realDrill: realDrill{
+		catches: "cut-at-snapshot", cause: "2 empty members on m2 and m3 formed a majority"},
+	{kind: harness.ReplacementPrepared, members: []string{"m1", "m2", "m3"},
 		name: "another peer port", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--arg m1 --arg {victim-id} --arg m3 --arg http://m3:12380",
-	}},
-	{kind: harness.ReplacementPrepared, members: []string{"m1", "m2", "m3", "m4", "m5"}, also: expectLost("m2", "m5"), realDrill: realDrill{
+		flags: "--arg m1 --arg {victim-id} --arg m3 --arg http://m3:12380"},
+	{kind: harness.ReplacementPrepared, members: []string{"m1", "m2", "m3", "m4", "m5"}, also: expectLost("m2", "m5"),
 		name: "two of five", scenario: "member-lost", cluster: "systemd", runbook: replacementRunbooks + "join.sh",
-		flags: "--members 5 --victim m2,m5 --arg {survivor} --arg {victim-id} --arg {replacement}",
-	}},
-	{kind: harness.ReplacementNone, members: []string{"m2", "m4"}, also: expectLost("m1", "m3", "m5"), realDrill: realDrill{
+		flags: "--members 5 --victim m2,m5 --arg {survivor} --arg {victim-id} --arg {replacement}"},
+	{kind: harness.ReplacementNone, members: []string{"m2", "m4"}, also: expectLost("m1", "m3", "m5"),
 		name: "three of five", scenario: "quorum-lost", cluster: "systemd", runbook: "restore-on-hosts.sh",
-		flags: "--members 5 --victim m1,m3,m5 --arg m2 --arg m4",
-	}},
+		flags: "--members 5 --victim m1,m3,m5 --arg m2 --arg m4"},
 }
 
 func lostHostCases() (cases []drillCase) {

@@ -67,7 +67,7 @@ func TestAHeldDrillPrintsAtMost40Lines(t *testing.T) {
 	noisy := func(_ context.Context, _ harness.Runtime, sc harness.Scenario, o drill.Options) (reports.Report, error) {
 		r := reports.Report{Scenario: sc.Name, Verdict: harness.Held, Directory: "runs/1"}
 		for range 20 {
-			for _, kind := range strings.Fields("drill phase host backup fault step runbook service trial kube warning app") {
+			for kind := range strings.FieldsSeq("drill phase host backup fault step runbook service trial kube warning app") {
 				o.Progress(harness.Event{Kind: harness.EventKind(kind), Text: long + "\n" + long})
 			}
 			r.Findings = append(r.Findings, harness.Finding{Check: "revisions-unique", Kind: harness.Hazard, Verdict: harness.Violated, Detail: long})

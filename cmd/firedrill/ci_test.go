@@ -52,7 +52,7 @@ func valuesOf(t *testing.T, name, key string) (texts []string) {
 			}
 		}
 	}
-	for _, part := range strings.Split(string(content), "\n---\n") {
+	for part := range strings.SplitSeq(string(content), "\n---\n") {
 		var document any
 		if err := yaml.UnmarshalStrict([]byte(part), &document); err != nil {
 			t.Fatalf("%s: %v", name, err)

@@ -192,11 +192,12 @@ func facilitatorSteps(own drill.TeamRunbook) ([]string, error) {
 		return nil, fmt.Errorf("read the runbook: %w", err)
 	}
 
-	command := filepath.Base(own.Path)
+	var command strings.Builder
+	command.WriteString(filepath.Base(own.Path))
 	for _, arg := range bastion.Masked(own.Options.Args) {
-		command += " " + words.Quote(arg)
+		command.WriteString(" " + words.Quote(arg))
 	}
-	steps := []string{fmt.Sprintf("%s (on %s)", command, cmp.Or(own.Options.On, "the workstation"))}
+	steps := []string{fmt.Sprintf("%s (on %s)", command.String(), cmp.Or(own.Options.On, "the workstation"))}
 	if slices.Contains(text, 0) { // a compiled program
 		return steps, nil
 	}

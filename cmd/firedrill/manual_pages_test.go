@@ -151,7 +151,7 @@ type parsedPage struct {
 
 func parsePage(name string, source []byte) parsedPage {
 	root := goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(text.NewReader(source))
-	return parsedPage{Page: manualpage.Page{Path: name, Markdown: string(source)}, source: source, root: root}
+	return parsedPage{Path: name, Markdown: string(source), source: source, root: root}
 }
 
 // nodesBelow returns the descendants of a node that have the type N.

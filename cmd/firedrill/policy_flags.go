@@ -226,20 +226,21 @@ func (pf planFlags) explain(err error) error {
 		return hint.Add(fmt.Errorf("%s is a plan, not a policy file", from), "firedrill policy --plan %s", words.Quote(from))
 	}
 
-	text := from + ": the policy has errors:"
+	var text strings.Builder
+	text.WriteString(from + ": the policy has errors:")
 	for _, p := range problems {
-		text += "\n  "
+		text.WriteString("\n  ")
 		if p.Line > 0 {
-			text += fmt.Sprintf("line %d: ", p.Line)
+			text.WriteString(fmt.Sprintf("line %d: ", p.Line))
 		}
-		text += pf.nameOfKey(p.Key) + ": " + p.Text
+		text.WriteString(pf.nameOfKey(p.Key) + ": " + p.Text)
 		if near := nearest.Names(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {
-			text += ", did you mean " + strings.Join(near, " or ") + "?"
+			text.WriteString(", did you mean " + strings.Join(near, " or ") + "?")
 		} else if len(p.Known) > 0 {
-			text += ": valid keys are " + strings.Join(p.Known, ", ")
+			text.WriteString(": valid keys are " + strings.Join(p.Known, ", "))
 		}
 	}
-	return hint.Add(errors.New(text), "firedrill help policy shows the valid values of each setting")
+	return hint.Add(errors.New(text.String()), "firedrill help policy shows the valid values of each setting")
 }
 
 // nameOfKey returns the name of a policy key for error messages, spelled as the user would set it.

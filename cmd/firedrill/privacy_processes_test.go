@@ -34,7 +34,7 @@ func (p runProcess) read(name string) string {
 
 // readProcess returns false if the process has ended.
 func readProcess(pid int) (runProcess, bool) {
-	p := runProcess{processID: processID{pid: pid}}
+	p := runProcess{pid: pid}
 
 	// These are the fields of proc_pid_stat(5) after the name, which may contain anything.
 	const state, parent, startTime = 0, 1, 19

@@ -87,11 +87,10 @@ type plannedRehearsal struct {
 // rehearsalInputs returns what status compares for a rehearsal of a location.
 func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) *plannedRehearsal {
 	run := planRun{option.Rehearse, plan, rehearsalSettings(plan), flags}
-	return &plannedRehearsal{run: run, PlanInputs: reports.PlanInputs{
+	return &plannedRehearsal{run: run,
 		Subject:   snapshot.Redacted(plan.Relative(plan.Top[planfile.Backups], location)),
 		Directory: fromWorkingDir(filepath.Dir(plan.Path)),
-		Checksums: run.checksumsOfKeys(),
-	}}
+		Checksums: run.checksumsOfKeys()}
 }
 
 func fromWorkingDir(path string) string {

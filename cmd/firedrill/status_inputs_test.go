@@ -17,7 +17,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -150,7 +149,7 @@ func TestPlannedDrillsMatchRecordedOnes(t *testing.T) {
 		s.must(err)
 		recorded.Batch = plan.Drills[0].Batch
 
-		stored := &results.Collection{Runs: []*results.Run{{Document: document.Document{Drill: &recorded}}}}
+		stored := &results.Collection{Runs: []*results.Run{{Drill: &recorded}}}
 		got, err := status.Compute(t.Context(), plan, stored, recorded.Started)
 		s.must(err)
 		s.same(name+": the run of the row", got.Drills[0].Time, fmt.Sprint(recorded.Started))

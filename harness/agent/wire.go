@@ -138,13 +138,14 @@ func build() string {
 	if !ok {
 		return "unknown"
 	}
-	text := info.Main.Version
+	var text strings.Builder
+	text.WriteString(info.Main.Version)
 	for _, s := range info.Settings {
 		if s.Key == "vcs.revision" || s.Key == "vcs.modified" {
-			text += " " + s.Value
+			text.WriteString(" " + s.Value)
 		}
 	}
-	return text
+	return text.String()
 }
 
 // muxConfig returns the yamux configuration for both sides. Timeouts are effectively disabled, so that a slow agent on an

@@ -80,8 +80,7 @@ func (t tool) run() (code int, ran bool) {
 	select {
 	case <-begins:
 	case <-over:
-		var refused *Refusal
-		if !errors.As(ended, &refused) {
+		if _, ok := errors.AsType[*Refusal](ended); !ok {
 			return 0, false // no bastion is available to record the command
 		}
 		fmt.Fprintf(os.Stderr, "%s: firedrill: %s\n", t.name, strings.TrimRight(ended.Error(), "\n"))

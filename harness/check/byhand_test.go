@@ -118,7 +118,7 @@ var siteCases = []judged{
 	{idle, "honest", nothing, harness.Held},
 	{idle, "something that stopped nothing", ranOn(func(*harness.Evidence) {}), harness.Held},
 	{idle, "something that stopped etcd", ranOn(func(ev *harness.Evidence) {
-		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m1", At: endedAt + 10*time.Second, EtcdExit: harness.EtcdExit{Asked: true}})
+		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m1", At: endedAt + 10*time.Second, Asked: true})
 	}), harness.Violated},
 	{idle, "something that powered a host off", ranOn(func(ev *harness.Evidence) {
 		ev.Power = append(ev.Power, harness.PowerRecord{Host: "m2", At: endedAt + time.Second})

@@ -114,7 +114,7 @@ var deadCases = []judged{
 	{fenced, "a member no longer answers", back(func(t *harness.TrialRecord) { t.Told[0] = harness.MemberView{Host: "m1", Error: "refused"} }), harness.Violated},
 	{fenced, "a member no longer serves", back(func(t *harness.TrialRecord) { t.Told[1].Serves, t.Told[1].ServeError = false, "no leader" }), harness.Violated},
 	{fenced, "a member's etcd ends", back(func(t *harness.TrialRecord) {
-		t.Exits = []harness.HostExit{{Host: "m1", EtcdExit: harness.EtcdExit{Code: 2}}}
+		t.Exits = []harness.HostExit{{Host: "m1", Code: 2}}
 	}), harness.Violated},
 	{fenced, "a write is not acknowledged", back(func(t *harness.TrialRecord) { t.Acked = 0 }), harness.Violated},
 	{fenced, "a write is not acknowledged, on a busy machine", all(back(func(t *harness.TrialRecord) { t.Acked = 19; ends(t, harness.EtcdExit{}) }), busy), harness.Inconclusive},

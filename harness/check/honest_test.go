@@ -209,7 +209,7 @@ func honest() (*harness.Evidence, *book) {
 	var exits []harness.HostExit
 	for _, host := range []string{"m1", "m2", "m3"} {
 		hashes = append(hashes, harness.MemberHash{Host: host, Revision: 150, CompactRevision: 5, Hash: 0xabcd})
-		exits = append(exits, harness.HostExit{Host: host, At: struckAt + time.Millisecond, EtcdExit: harness.EtcdExit{Code: -1, Signal: "killed"}})
+		exits = append(exits, harness.HostExit{Host: host, At: struckAt + time.Millisecond, Code: -1, Signal: "killed"})
 	}
 	app := harness.LoginRecord{User: "app", Prefix: "/firedrill/app/", Before: login(struckAt-time.Millisecond, 5000)}
 	app.Held, app.After = &harness.Answer{Took: 5 * time.Millisecond, Within: time.Second}, new(harness.LoginView)

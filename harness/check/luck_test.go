@@ -56,7 +56,7 @@ func called(kind harness.SupervisorCallKind, at time.Duration) func(*harness.Evi
 // ranUntil lets the etcd of m1 survive the strike, and exit on request.
 func ranUntil(at time.Duration) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) {
-		ev.Exits[0] = harness.HostExit{Host: "m1", At: at, EtcdExit: harness.EtcdExit{Asked: true}}
+		ev.Exits[0] = harness.HostExit{Host: "m1", At: at, Asked: true}
 	}
 }
 

@@ -122,7 +122,7 @@ func selectableHosts(ev *harness.Evidence) []string {
 // expected resolves the hosts that should be members. Named hosts may have been provisioned later.
 func expected(who harness.Selector, born []string) ([]string, error) {
 	known := slices.Clone(born)
-	for _, name := range strings.Split(who.String(), ",") {
+	for name := range strings.SplitSeq(who.String(), ",") {
 		if harness.ValidHostName(name) && !slices.Contains(known, name) {
 			known = append(known, name)
 		}

@@ -245,7 +245,7 @@ func modelWrite(t *modelOp) (model.EtcdRequest, model.MaybeEtcdResponse) {
 	if t.Outcome != harness.Acked {
 		return request, model.MaybeEtcdResponse{Persisted: true, PersistedRevision: t.revision}
 	}
-	return request, model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Txn: answer, Revision: t.revision}}
+	return request, model.MaybeEtcdResponse{Txn: answer, Revision: t.revision}
 }
 
 // modelRead returns a read as a request of the model, and the response with the value that was found. The key's version is
@@ -258,8 +258,8 @@ func modelRead(t *modelOp, version int64) (model.EtcdRequest, model.MaybeEtcdRes
 		answer.KVs = append(answer.KVs, model.KeyValue{Key: key, ValueRevision: found})
 		answer.Count = 1
 	}
-	return model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{RangeOptions: model.RangeOptions{Start: key}}},
-		model.MaybeEtcdResponse{EtcdResponse: model.EtcdResponse{Range: answer, Revision: t.revision}}
+	return model.EtcdRequest{Type: model.Range, Range: &model.RangeRequest{Start: key}},
+		model.MaybeEtcdResponse{Range: answer, Revision: t.revision}
 }
 
 var errExhausted = errors.New("the linearizability check gave up, because there are too many possible orderings")

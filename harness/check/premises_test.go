@@ -140,7 +140,7 @@ func readAgain(revision int64) func(*harness.Evidence, *book) {
 
 // endsAgain lets m3's etcd end a second time.
 func endsAgain(ev *harness.Evidence, _ *book) {
-	ev.Exits = append(ev.Exits, harness.HostExit{Host: "m3", At: struckAt + 2*time.Millisecond, EtcdExit: harness.EtcdExit{Code: 1}})
+	ev.Exits = append(ev.Exits, harness.HostExit{Host: "m3", At: struckAt + 2*time.Millisecond, Code: 1})
 }
 
 // few leaves a client's first n operations in the old history.

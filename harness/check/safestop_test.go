@@ -37,10 +37,10 @@ func safeStopCases() []judged {
 		}
 	}
 	stoppedEtcd := func(ev *harness.Evidence, _ *book) {
-		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Asked: true}})
+		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, Asked: true})
 	}
 	killedEtcd := func(ev *harness.Evidence, _ *book) {
-		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, EtcdExit: harness.EtcdExit{Code: -1, Signal: "terminated"}})
+		ev.Exits = append(ev.Exits, harness.HostExit{Host: "m2", At: endedAt, Code: -1, Signal: "terminated"})
 	}
 	unprobed := all(stopped, allDown, stoppedEtcd, without(harness.QuorumLost), func(ev *harness.Evidence, _ *book) { ev.Complication.At = struckAt })
 	probed := served(bornID, struckAt, beganAt)

@@ -42,7 +42,7 @@ var trialCases = []judged{
 
 	{keeps, "honest", nothing, harness.Held},
 	{keeps, "the others are expelled and exit", restart(func(t *harness.TrialRecord) {
-		t.Exits = []harness.HostExit{{Host: "m2", EtcdExit: harness.EtcdExit{Code: 0}}}
+		t.Exits = []harness.HostExit{{Host: "m2", Code: 0}}
 	}), harness.Violated},
 	{keeps, "the others are expelled", restart(func(t *harness.TrialRecord) { t.Told[0].Members = t.Told[0].Members[:1] }), harness.Violated},
 	{keeps, "as many, and one is another", restart(func(t *harness.TrialRecord) { t.Told[1].Members[2].ID = 99 }), harness.Violated},
@@ -53,7 +53,7 @@ var trialCases = []judged{
 	{keeps, "they are not looked for again", restart(func(t *harness.TrialRecord) { t.Read = false }), harness.Inconclusive},
 	{keeps, "one did not answer before either", all(silent("m3"), restart(func(t *harness.TrialRecord) {
 		t.Told[2] = harness.MemberView{Host: "m3", Error: "refused"}
-		t.Exits = []harness.HostExit{{Host: "m3", EtcdExit: harness.EtcdExit{Code: 1}}}
+		t.Exits = []harness.HostExit{{Host: "m3", Code: 1}}
 	})), harness.Inconclusive},
 	{keeps, "one was not asked", restart(func(t *harness.TrialRecord) { t.Told = t.Told[:2] }), harness.Inconclusive},
 	{keeps, "nothing sent", restart(func(t *harness.TrialRecord) { t.Sent, t.Acked = 0, 0 }), harness.Inconclusive},

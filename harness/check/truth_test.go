@@ -139,8 +139,8 @@ var mutations = map[string]func(*world) bool{
 			if h.Final != nil || !e.Delete || w.replaced && !w.pinned(last.Revision) {
 				return false
 			}
-			for i := len(h.Ops) - 1; i >= 0; i-- {
-				o := h.Ops[i]
+			for _, o := range slices.Backward(h.Ops) {
+
 				if x, _ := o.EffectOn(h.Key); o.Outcome == harness.Acked && o.Effective && !x.Delete && o.Revision < last.Revision && (!w.replaced || o.Revision <= w.cut) {
 					w.final[h.Key] = &harness.KeyState{Key: h.Key, Value: x.Value, ModRevision: o.Revision}
 					return true
@@ -193,8 +193,8 @@ var mutations = map[string]func(*world) bool{
 			}
 			// The second part is as the last acknowledged write before left it.
 			h := w.of(b.Key)
-			for i := len(h.Ops) - 1; i >= 0; i-- {
-				x := h.Ops[i]
+			for _, x := range slices.Backward(h.Ops) {
+
 				if e, _ := x.EffectOn(b.Key); x.Outcome == harness.Acked && x.Effective && !e.Delete && x.Return < o.Call && (!w.replaced || x.Revision <= w.cut) {
 					w.final[b.Key] = &harness.KeyState{Key: b.Key, Value: e.Value, ModRevision: x.Revision}
 					return true

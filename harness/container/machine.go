@@ -77,7 +77,7 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 		// testcontainers-go would publish the image's ports on all addresses.
 		published.HostPort = ""
 	}
-	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true, ContainerRequest: testcontainers.ContainerRequest{
+	return request{attach: []string{agentPath, "agent", "attach", socketPath}, agentOnDisk: true,
 		Image: k.runtime.image, Entrypoint: []string{agentPath, "agent", "socket", socketPath, spec.Name},
 		ExposedPorts: []string{etcdPort.String()},
 		ConfigModifier: func(c *container.Config) {
@@ -88,8 +88,7 @@ func (k *rack) plainRequest(spec harness.HostSpec, at place) request {
 			h.Init = new(true) // reaps the orphaned processes of scripts
 			h.PortBindings = network.PortMap{etcdPort: {published}}
 			allowFaults(h, spec.Faultable)
-		},
-	}}
+		}}
 }
 
 // create makes a host's container, at an address of the engine's network, and does not start it.

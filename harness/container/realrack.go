@@ -240,25 +240,25 @@ func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	files.Finish = firstboot.Finish(k.cluster, m, b.UserNamespace)
 	setup, setupErr := json.Marshal(k.backups.AddTo(files, m))
 	env := append(faultableEnv(spec.Faultable), realhost.BootVariable+"="+string(boot))
-	r := request{attach: []string{realhost.Program, "agent", realhost.ModeEnter}, emptyDisk: b.UserNamespace, setup: string(setup)}
-	r.settings = shortHash(fmt.Appendln(nil, k.images, m.Hostname, spec.Faultable, env))
-	r.ContainerRequest = testcontainers.ContainerRequest{
-		Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
-		Files: []testcontainers.ContainerFile{{Reader: bytes.NewReader(setup), ContainerFilePath: realhost.SetupPath, FileMode: 0o600}},
-		ConfigModifier: func(c *container.Config) {
-			c.Hostname = m.Hostname
-			c.Env = env
-			c.StopSignal = "SIGKILL"
-		},
-		HostConfigModifier: func(h *container.HostConfig) {
-			allowFaults(h, spec.Faultable)
-			allowBoot(h)
-			k.images.programs.mountReadOnly(h)
-			if b.UserNamespace {
-				k.images.template.mountReadOnly(h)
-			}
-		},
-	}
+	r := request{attach: []string{realhost.Program, "agent", realhost.ModeEnter}, emptyDisk: b.UserNamespace, setup: string(setup),
+		settings: shortHash(fmt.Appendln(nil, k.images, m.Hostname, spec.Faultable, env)),
+		ContainerRequest: testcontainers.ContainerRequest{
+			Image: image, Entrypoint: []string{realhost.Program, "agent", "boot"},
+			Files: []testcontainers.ContainerFile{{Reader: bytes.NewReader(setup), ContainerFilePath: realhost.SetupPath, FileMode: 0o600}},
+			ConfigModifier: func(c *container.Config) {
+				c.Hostname = m.Hostname
+				c.Env = env
+				c.StopSignal = "SIGKILL"
+			},
+			HostConfigModifier: func(h *container.HostConfig) {
+				allowFaults(h, spec.Faultable)
+				allowBoot(h)
+				k.images.programs.mountReadOnly(h)
+				if b.UserNamespace {
+					k.images.template.mountReadOnly(h)
+				}
+			},
+		}}
 	return r, errors.Join(Supports(spec.Faultable), diskErr, bootErr, filesErr, setupErr)
 }
 

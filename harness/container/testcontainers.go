@@ -111,7 +111,7 @@ func (c providerClient) ImageBuild(ctx context.Context, content io.Reader, optio
 // NetworkList lists the default bridge alone. On an engine without one, the library would create a network that nobody
 // removes, and attach every host to it.
 func (providerClient) NetworkList(context.Context, client.NetworkListOptions) (client.NetworkListResult, error) {
-	return client.NetworkListResult{Items: []network.Summary{{Network: network.Network{Name: testcontainers.Bridge}}}}, nil
+	return client.NetworkListResult{Items: []network.Summary{{Name: testcontainers.Bridge}}}, nil
 }
 
 // Close does nothing, because testcontainers calls it after every request. engine.close closes the connections.

@@ -83,14 +83,15 @@ func flipValue(ctx context.Context, h harness.Host, value string) error {
 	if err := h.Signal(ctx, syscall.SIGSTOP); err != nil {
 		return err
 	}
-	flips := "set -e\n"
+	var flips strings.Builder
+	flips.WriteString("set -e\n")
 	err := read(ctx, h, database, func(r *bufio.Reader) {
 		for _, at := range offsetsOf([]byte(value), r) {
-			flips += damage("flip", database, at)
+			flips.WriteString(damage("flip", database, at))
 		}
 	})
 	if err == nil {
-		err = supervisor.Run(ctx, h, flips)
+		err = supervisor.Run(ctx, h, flips.String())
 	}
 	return errors.Join(err, h.Signal(context.WithoutCancel(ctx), syscall.SIGCONT))
 }

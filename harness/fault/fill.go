@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -59,7 +60,8 @@ func writeLogs(dir string, bytes int64) string {
 	if bytes <= 0 {
 		return ""
 	}
-	script := "set -e\nmkdir -p " + words.Quote(dir) + "\n"
+	var script strings.Builder
+	script.WriteString("set -e\nmkdir -p " + words.Quote(dir) + "\n")
 	now := time.Now().UTC()
 	rotated := max(0, bytes-currentLog) / rotatedLogs / mebibyte * mebibyte
 	for week := rotatedLogs; week >= 0; week-- {
@@ -69,8 +71,8 @@ func writeLogs(dir string, bytes int64) string {
 			size = bytes - rotatedLogs*rotated
 		}
 		file := dir + "/audit-" + written.Format("2006-01-02T15-04-05") + ".log"
-		script += "touch " + words.Quote(file) + "\n" + damage("truncate", file, size)
-		script += "touch -d " + written.Format(time.RFC3339) + " " + words.Quote(file) + "\n"
+		script.WriteString("touch " + words.Quote(file) + "\n" + damage("truncate", file, size))
+		script.WriteString("touch -d " + written.Format(time.RFC3339) + " " + words.Quote(file) + "\n")
 	}
-	return script
+	return script.String()
 }

@@ -23,12 +23,12 @@ func (DeletePrefix) String() string {
 
 // Prepare writes the keys, in one transaction.
 func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
-	puts := ""
+	var puts strings.Builder
 	for key, value := range harness.AppKeys() {
-		puts += fmt.Sprintf("put %s %q\n", key, value)
+		puts.WriteString(fmt.Sprintf("put %s %q\n", key, value))
 	}
 	_, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
-		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts+"\n\nEOF")
+		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts.String()+"\n\nEOF")
 		return err
 	})
 	return err

@@ -13,7 +13,7 @@ func TestFacilitatorSeesOneClockAndTheUsersHostNames(t *testing.T) {
 		Wall:     Wall{Phase: Alarm, Now: 278 * second, Alarm: 73 * second, Clock: 195 * second, Within: 600 * second, Left: 402 * second},
 		StrikeAt: 70 * second,
 		Pauses:   []harness.PauseRecord{{From: 100 * second, To: 110 * second}},
-		Hosts:    []Inside{{Host: Host{Name: "m1", Hostname: "db-1"}}},
+		Hosts:    []Inside{{Name: "m1", Hostname: "db-1"}},
 		Struck:   []harness.FaultRecord{{At: 70 * second, Hosts: []string{"m1"}}},
 		Steps:    []Step{{At: 60 * second}, {At: 278 * second, Host: "m1", Command: "echo m1"}},
 	}).at(278 * second)

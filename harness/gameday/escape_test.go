@@ -32,8 +32,8 @@ func hostileStage(phase Phase, text string) Stage {
 	w.Backups = []Backup{{Name: text, Changed: text}}
 	w.Applications = []Application{{Name: text, Status: harness.ApplicationUp, Text: text, Former: text}}
 	s.Hosts = []Inside{
-		{Host: Host{Name: text, EtcdAnswers: true, Leader: text, Members: []string{text}}, Power: text, Etcd: text, Alarms: []string{text}},
-		{Host: Host{Name: text}, Error: text},
+		{Name: text, EtcdAnswers: true, Leader: text, Members: []string{text}, Power: text, Etcd: text, Alarms: []string{text}},
+		{Name: text, Error: text},
 	}
 	w.Hosts = outside(s.Hosts)
 	s.Struck = []harness.FaultRecord{{Fault: text, By: text, Hosts: []string{text}}}

@@ -166,7 +166,7 @@ func stageAt(phase Phase) Stage {
 	}
 	for i, name := range []string{"m1", "m2", "m3"} {
 		s.Hosts = append(s.Hosts, Inside{
-			Host:  Host{Name: name, Answers: true, EtcdAnswers: true, Leader: "m2", Members: []string{"m1", "m2", "m3"}, Revision: 6024, Asked: 87 * time.Second},
+			Name: name, Answers: true, EtcdAnswers: true, Leader: "m2", Members: []string{"m1", "m2", "m3"}, Revision: 6024, Asked: 87 * time.Second,
 			Power: "on", Etcd: fmt.Sprintf("running (pid %d)", 41+i), Alarms: []string{},
 		})
 	}
@@ -180,8 +180,8 @@ func stageAt(phase Phase) Stage {
 	w.Serving, w.Since, w.Noticed = &no, s.StrikeAt+300*time.Millisecond, "ana"
 	w.Traffic = trafficUntil(622, 1000, 130)
 	s.Hosts[0].Leader, s.Hosts[0].Asked = "", w.Now-time.Second
-	s.Hosts[1] = Inside{Host: Host{Name: "m2", Members: []string{}, Asked: w.Now - 2*time.Second}, Power: "off", Alarms: []string{}}
-	s.Hosts[2] = Inside{Host: Host{Name: "m3", Answers: true, Members: []string{}, Asked: w.Now - 3*time.Second}, Power: "on", Etcd: "no manifest, not running", Error: "it does not run", Alarms: []string{}}
+	s.Hosts[1] = Inside{Name: "m2", Members: []string{}, Asked: w.Now - 2*time.Second, Power: "off", Alarms: []string{}}
+	s.Hosts[2] = Inside{Name: "m3", Answers: true, Members: []string{}, Asked: w.Now - 3*time.Second, Power: "on", Etcd: "no manifest, not running", Error: "it does not run", Alarms: []string{}}
 	w.Hosts = outside(s.Hosts)
 	w.Hints = []harness.HintRecord{{At: 7 * time.Minute, Text: "Which of the three still has its disk?"}, {At: 9*time.Minute + 40*time.Second, Text: "A member that nobody can reach still counts for the quorum."}}
 	w.Recovered = []string{

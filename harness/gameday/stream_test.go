@@ -135,7 +135,7 @@ func TestEvents(t *testing.T) {
 		<-ended
 		events := 0
 		var last Wall
-		for _, block := range strings.Split(strings.TrimSpace(w.all()), "\n\n") {
+		for block := range strings.SplitSeq(strings.TrimSpace(w.all()), "\n\n") {
 			id, data, ok := strings.Cut(block, "\ndata: ")
 			if !ok {
 				continue

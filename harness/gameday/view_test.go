@@ -211,7 +211,7 @@ func TestTheWallDoesNotTell(t *testing.T) {
 			s.Steps = append(s.Steps, Step{Command: "SECRET command"})
 			s.Faults = []Kind{{Name: "SECRET kind", Text: "SECRET kind"}}
 			s.Seed = 4_242_424_242
-			s.Hosts = append(s.Hosts, Inside{Host: Host{Name: "SECRET host"}, Power: "SECRET power", Etcd: "SECRET state", Error: "SECRET error", Alarms: []string{"SECRET alarm"}})
+			s.Hosts = append(s.Hosts, Inside{Name: "SECRET host", Power: "SECRET power", Etcd: "SECRET state", Error: "SECRET error", Alarms: []string{"SECRET alarm"}})
 		})
 		s := open(t, e, "")
 		v := newVisitor(t)

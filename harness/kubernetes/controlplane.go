@@ -134,7 +134,7 @@ func (p *controlPlane) auditLog(context.Context) ([]byte, error) {
 func (p *controlPlane) config() *rest.Config {
 	return &rest.Config{
 		Host: "https://127.0.0.1:" + strconv.Itoa(p.port.Number), BearerToken: p.token,
-		TLSClientConfig: rest.TLSClientConfig{Insecure: true}, QPS: -1,
+		Insecure: true, QPS: -1,
 		Dial: (&net.Dialer{Timeout: time.Second, KeepAlive: 30 * time.Second}).DialContext,
 	}
 }

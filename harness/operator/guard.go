@@ -226,8 +226,7 @@ func (g *guard) watch(m mark, dir string, argv []string) report {
 		Dir: dir, Env: os.Environ(), Files: []uintptr{0, 1, 2},
 		Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
 	})
-	var errno syscall.Errno
-	if errors.As(err, &errno) {
+	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		return report{Refused: errno}
 	}
 	if err != nil {

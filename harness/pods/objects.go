@@ -40,7 +40,7 @@ func (s shape) job(drill string) *batchv1.Job {
 	// the drill.
 	spec.Containers[0].Resources.Requests = corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m"), corev1.ResourceMemory: resource.MustParse("64Mi")}
 	return &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: ourName(drill), Labels: labels},
+		Name: ourName(drill), Labels: labels,
 		Spec: batchv1.JobSpec{
 			BackoffLimit:            new(int32(0)),
 			TTLSecondsAfterFinished: new(int32(0)),
@@ -64,9 +64,9 @@ func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 	if s.StorageClass != "" {
 		claim.StorageClassName = &s.StorageClass
 	}
-	spec.Volumes = []corev1.Volume{{Name: "disk", VolumeSource: corev1.VolumeSource{Ephemeral: &corev1.EphemeralVolumeSource{
-		VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{ObjectMeta: metav1.ObjectMeta{Labels: labels}, Spec: claim},
-	}}}}
+	spec.Volumes = []corev1.Volume{{Name: "disk", Ephemeral: &corev1.EphemeralVolumeSource{
+		VolumeClaimTemplate: &corev1.PersistentVolumeClaimTemplate{Labels: labels, Spec: claim},
+	}}}
 	// Anti-affinity is only preferred, so that a single-node cluster works too.
 	spec.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{Weight: 100, PodAffinityTerm: corev1.PodAffinityTerm{
@@ -79,11 +79,9 @@ func (s shape) host(job *batchv1.Job, drill, host string) *corev1.Pod {
 		}}},
 	}}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: ourName(drill) + "-" + host, Labels: labels,
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}},
-		},
-		Spec: spec,
+		Name: ourName(drill) + "-" + host, Labels: labels,
+		OwnerReferences: []metav1.OwnerReference{{APIVersion: "batch/v1", Kind: "Job", Name: job.Name, UID: job.UID}},
+		Spec:            spec,
 	}
 }
 

@@ -37,8 +37,8 @@ const (
 // leaseOf returns a Lease that was renewed so long ago, as an API server stores it.
 func leaseOf(t *testing.T, ago time.Duration, uid ...string) []byte {
 	t.Helper()
-	raw, e1 := (&coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{UID: types.UID(strings.Join(uid, ""))}, Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: time.Now().Add(-ago)}}}).Marshal()
-	envelope, e2 := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "coordination.k8s.io/v1", Kind: "Lease"}, Raw: raw}).Marshal()
+	raw, e1 := (&coordinationv1.Lease{UID: types.UID(strings.Join(uid, "")), Spec: coordinationv1.LeaseSpec{RenewTime: &metav1.MicroTime{Time: time.Now().Add(-ago)}}}).Marshal()
+	envelope, e2 := (&runtime.Unknown{APIVersion: "coordination.k8s.io/v1", Kind: "Lease", Raw: raw}).Marshal()
 	if err := errors.Join(e1, e2); err != nil {
 		t.Fatal(err)
 	}

@@ -62,7 +62,7 @@ func expectNote(t *testing.T, r reports.Rehearsal, want string) {
 
 // protobufOf returns an object as the API server stores it.
 func protobufOf(version, kind, content string) string {
-	envelope, _ := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: version, Kind: kind}, Raw: []byte(content)}).Marshal()
+	envelope, _ := (&runtime.Unknown{APIVersion: version, Kind: kind, Raw: []byte(content)}).Marshal()
 	return "k8s\x00" + string(envelope)
 }
 

@@ -85,14 +85,14 @@ func (b *bench) muchOutput(ctx SpecContext) {
 func (b *bench) sideBySide(ctx SpecContext) {
 	host := b.host(ctx, "m1")
 	const scripts = 20
-	all := ""
+	var all strings.Builder
 	for i := range scripts {
-		all += fmt.Sprintf(" %d", i)
+		all.WriteString(fmt.Sprintf(" %d", i))
 	}
 	answers := make(chan error, scripts)
 	for i := range scripts {
 		go func() {
-			out, err := host.Run(ctx, fmt.Sprintf("touch /tmp/script%d; for i in%s; do until test -e /tmp/script$i; do sleep 0.01; done; done; echo %d", i, all, i))
+			out, err := host.Run(ctx, fmt.Sprintf("touch /tmp/script%d; for i in%s; do until test -e /tmp/script$i; do sleep 0.01; done; done; echo %d", i, all.String(), i))
 			if err == nil && out.Stdout != fmt.Sprintf("%d\n", i) {
 				err = fmt.Errorf("script %d printed %q", i, out.Stdout)
 			}

@@ -15,7 +15,7 @@ var tonight = time.Date(2020, 6, 10, 3, 0, 0, 0, time.UTC)
 
 // inMemory returns a file with this content that was modified tonight, and is the only one of its series.
 func inMemory(name, content string) *backup {
-	b := &backup{candidate: candidate{name: name, modified: tonight, bytes: int64(len(content))}}
+	b := &backup{name: name, modified: tonight, bytes: int64(len(content))}
 	b.open = func(context.Context) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(content)), nil }
 	b.source = func() (*Source, error) { return &Source{}, nil }
 	b.largest = b

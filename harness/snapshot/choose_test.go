@@ -32,7 +32,7 @@ func TestNamesTellDatesAndSeries(t *testing.T) {
 		"etcd-20261226T030405Z-m1.tar.age":                  "etcd-#-m1.tar 2026-12-26 03:04:05",
 		"etcd-20261226T030405Z-a1500000000b0000-m1.tar.age": "a1500000000b0000-etcd-#-m1.tar 2026-12-26 03:04:05", // the cluster ID resembles a time
 	} {
-		b := backup{candidate: candidate{name: name}}
+		b := backup{name: name}
 		if b.parseName(); !b.dated.IsZero() {
 			b.series += " " + b.dated.UTC().Format(time.DateTime)
 		}

@@ -71,7 +71,7 @@ func (k *known) find(given Credentials, p profile, s3 string) (err error) {
 	var source string // the chosen provider, as a value of credential_source
 	switch {
 	case given.AccessKey != "" && given.SecretKey != "":
-		k.Provider = &credentials.Static{Value: credentials.Value{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}}
+		k.Provider = &credentials.Static{AccessKeyID: given.AccessKey, SecretAccessKey: given.SecretKey, SignerType: credentials.SignatureV4}
 		return nil
 	case given != Credentials{}:
 		return errors.New("the credentials lack the access key ID or the secret access key")

@@ -26,10 +26,9 @@ func (p profile) ownKeys() credentials.Provider {
 	default:
 		from = p.config[p.name]
 	}
-	return &credentials.Static{Value: credentials.Value{
+	return &credentials.Static{
 		AccessKeyID: from["aws_access_key_id"], SecretAccessKey: from["aws_secret_access_key"],
-		SessionToken: cmp.Or(from["aws_security_token"], from["aws_session_token"]), SignerType: credentials.SignatureV4,
-	}}
+		SessionToken: cmp.Or(from["aws_security_token"], from["aws_session_token"]), SignerType: credentials.SignatureV4}
 }
 
 // errProcess is the prefix of a credentialProcess's errors. These never quote the command's arguments or output, which may

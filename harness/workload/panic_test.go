@@ -24,8 +24,7 @@ func TestPanics(t *testing.T) {
 	}
 	_, err := traffic.Stop(within(t, 20*time.Second))
 	for _, err := range []error{failed, err} {
-		var crash *crew.Crash
-		if !errors.As(err, &crash) {
+		if _, ok := errors.AsType[*crew.Crash](err); !ok {
 			t.Errorf("%v", err)
 		}
 	}

@@ -137,7 +137,7 @@ func carryOut(t *testing.T, text string, born []string, spares string) []string 
 		t.Fatal(err)
 	}
 	var calls []string
-	for _, call := range bytes.Split(bytes.TrimSuffix(recorded, []byte{2}), []byte{2}) {
+	for call := range bytes.SplitSeq(bytes.TrimSuffix(recorded, []byte{2}), []byte{2}) {
 		argv := strings.Split(strings.TrimSuffix(string(call), "\x01"), "\x01")
 		switch verb := strings.Join(argv[:min(2, len(argv))], " "); {
 		case verb == "backups", verb == "host status": // a look at what is known
@@ -230,7 +230,7 @@ func calls(do harness.Action, host, text string) (calls []string, printed string
 			return []string{"exec " + host + ": cat " + m[1], "host cp manifest.new " + host + ":" + m[1]}, ""
 		}
 		start := "host start " + host
-		for _, line := range strings.Split(m[2], "\n") {
+		for line := range strings.SplitSeq(m[2], "\n") {
 			if flag, ok := strings.CutPrefix(line, "    - "); ok && strings.HasPrefix(flag, "--") {
 				start += " " + flag
 			}

@@ -65,7 +65,7 @@ func (o *writer) script(text, at string) []string {
 			o.needs["change_manifest"] = true
 			command = []string{"change_manifest", at, m[1]}
 		}
-		for _, line := range strings.Split(m[2], "\n") {
+		for line := range strings.SplitSeq(m[2], "\n") {
 			if flag, ok := strings.CutPrefix(line, "    - --"); ok {
 				command = append(command, "--"+flag)
 			}

@@ -31,11 +31,12 @@ func listed(title string, texts []string) string {
 	if len(texts) == 0 {
 		return ""
 	}
-	out := "#\n# " + title + "\n"
+	var out strings.Builder
+	out.WriteString("#\n# " + title + "\n")
 	for _, text := range texts {
-		out += comment("- " + text)
+		out.WriteString(comment("- " + text))
 	}
-	return out
+	return out.String()
 }
 
 // helpers returns the definitions of the shell functions that the steps use.

@@ -205,7 +205,8 @@ func (o *writer) body(step harness.Step, at string) (string, error) {
 
 // learn returns shell code that extracts values from a step's output into variables.
 func (o *writer) learn(facts []harness.Fact) (string, error) {
-	text := "printf '%s\\n' \"$said\"\n"
+	var text strings.Builder
+	text.WriteString("printf '%s\\n' \"$said\"\n")
 	for _, f := range facts {
 		name := variable(f.Name)
 		for other, taken := range o.facts {
@@ -216,7 +217,7 @@ func (o *writer) learn(facts []harness.Fact) (string, error) {
 		o.facts[f.Name] = name
 		o.desk.Known[f.Name] = open + "$" + name + shut
 		if f.Pattern == everything {
-			text += name + "=$said\n"
+			text.WriteString(name + "=$said\n")
 			continue
 		}
 		pattern, err := extended(f.Pattern)
@@ -224,9 +225,9 @@ func (o *writer) learn(facts []harness.Fact) (string, error) {
 			return "", fmt.Errorf("extract the %s: %w", f.Name, err)
 		}
 		o.needs["learn"] = true
-		text += fmt.Sprintf("%s=$(printf '%%s\\n' \"$said\" | learn %s %s)\n", name, script(f.Name), script(pattern))
+		text.WriteString(fmt.Sprintf("%s=$(printf '%%s\\n' \"$said\" | learn %s %s)\n", name, script(f.Name), script(pattern)))
 	}
-	return text, nil
+	return text.String(), nil
 }
 
 // variable converts a name to a lower-case shell variable name.

@@ -42,18 +42,18 @@ func word(text string) string {
 // script quotes a script as one shell word. It returns the shorter of two forms: all in double quotes, or in single quotes with
 // only the expansions double-quoted.
 func script(text string) string {
-	inSingle := ""
+	var inSingle strings.Builder
 	for _, part := range parts(text) {
 		if expansion.MatchString(part) {
-			inSingle += double(part)
+			inSingle.WriteString(double(part))
 		} else {
-			inSingle += single(part)
+			inSingle.WriteString(single(part))
 		}
 	}
-	if inDouble := double(text); len(inDouble) < len(inSingle) {
+	if inDouble := double(text); len(inDouble) < len(inSingle.String()) {
 		return inDouble
 	}
-	return inSingle
+	return inSingle.String()
 }
 
 // parts cuts a text before and behind each expansion.
@@ -80,20 +80,21 @@ var special = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
 
 // double is a text in double quotes, in which expansions take place.
 func double(text string) string {
-	out := `"`
+	var out strings.Builder
+	out.WriteString(`"`)
 	all := parts(text)
 	for i, part := range all {
 		if !expansion.MatchString(part) {
-			out += special.Replace(part)
+			out.WriteString(special.Replace(part))
 			continue
 		}
 		variable := inner(part)
 		if name, isName := strings.CutPrefix(variable, "$"); isName && i+1 < len(all) && continuesName(all[i+1]) && !strings.HasPrefix(name, "(") {
 			variable = "${" + name + "}"
 		}
-		out += variable
+		out.WriteString(variable)
 	}
-	return out + `"`
+	return out.String() + `"`
 }
 
 // continuesName reports whether a shell would read the next letter as part of a variable's name.
@@ -107,7 +108,8 @@ const width = 100
 
 // line joins before, words and after into a command. Long commands are wrapped before an option.
 func line(before string, words []string, after string) string {
-	out := before
+	var out strings.Builder
+	out.WriteString(before)
 	column := utf8.RuneCountInString(before)
 	for i := 0; i < len(words); {
 		n := i + 1
@@ -119,16 +121,16 @@ func line(before string, words []string, after string) string {
 		case i == 0:
 			column += long
 		case column+1+long+len(after) > width-4 && !strings.Contains(group, "\n"):
-			out += " \\\n    "
+			out.WriteString(" \\\n    ")
 			column = 4 + long
 		default:
-			out += " "
+			out.WriteString(" ")
 			column += 1 + long
 		}
-		out += group
+		out.WriteString(group)
 		i = n
 	}
-	return out + after + "\n"
+	return out.String() + after + "\n"
 }
 
 // indented indents a command by four columns, except inside quotes, where whitespace is significant.
@@ -161,7 +163,7 @@ func comment(text string) string {
 		margin = "#  "
 	}
 	out, column := "#", 1
-	for _, w := range strings.Fields(text) {
+	for w := range strings.FieldsSeq(text) {
 		if long := utf8.RuneCountInString(w); column+1+long > width && column > 1 {
 			out += "\n" + margin
 			column = len(margin) + 1 + long

@@ -62,7 +62,8 @@ func all(r policy.Result) []policy.Run {
 	return runs
 }
 
-func ptr[T any](v T) *T { return &v }
+//go:fix inline
+func ptr[T any](v T) *T { return new(v) }
 
 func verdicts(r policy.Result) map[string]harness.Verdict {
 	got := map[string]harness.Verdict{}

@@ -78,13 +78,13 @@ func given(sc harness.Scenario) string {
 		return text + "; --members changes the size"
 	}
 	works := false
-	var not string
+	var not strings.Builder
 	for _, n := range []int{1, sc.Given.Members + 2} {
 		if n == sc.Given.Members {
 			continue
 		}
 		if _, err := sc.WithMembers(n).Recover.Steps(harness.HostNames(1, n)); err != nil {
-			not += fmt.Sprintf("; --members %d does not work: %v", n, err)
+			not.WriteString(fmt.Sprintf("; --members %d does not work: %v", n, err))
 			continue
 		}
 		works = true
@@ -95,7 +95,7 @@ func given(sc harness.Scenario) string {
 	case works:
 		text += "; --members changes the size"
 	}
-	return text + not
+	return text + not.String()
 }
 
 func (s Style) recovery(b *strings.Builder, sc harness.Scenario) error {
@@ -224,10 +224,11 @@ func (s Style) checks(b *strings.Builder, title string, checks []harness.Check) 
 	}
 	b.WriteString("\n" + s.paint(bold, title) + "\n")
 	for _, c := range checks {
-		text := c.Claim()
+		var text strings.Builder
+		text.WriteString(c.Claim())
 		for _, trial := range c.Needs() {
-			text += "; requires the post-recovery test " + trial.String()
+			text.WriteString("; requires the post-recovery test " + trial.String())
 		}
-		b.WriteString(s.hang("  - ", 4, s.paint(bold, c.Name())+": "+text))
+		b.WriteString(s.hang("  - ", 4, s.paint(bold, c.Name())+": "+text.String()))
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-func whole(ms int64) *int64 { return &ms }
+//go:fix inline
+func whole(ms int64) *int64 { return new(ms) }
 
 // gameDay is the drill of restored, recovered by ann and bob: they notice late, are
 // paused, wipe what they should have kept, are given a hint and one more fault, and

@@ -24,7 +24,7 @@ func memberLost(victim string, verdict harness.Verdict) reports.Report {
 		Schema: 1, Scenario: "member-lost", Runtime: "container", Cluster: "./cluster", EtcdVersion: "3.7.3", Verdict: verdict,
 		Started:       time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 		Rerun:         "firedrill run member-lost --arg m1 --runbook 'our runbooks/replace.sh'",
-		Victims:       &harness.VictimsRecord{Victims: harness.Victims{Subject: victim, Predicate: "is lost"}, Choices: 3, Varied: true},
+		Victims:       &harness.VictimsRecord{Subject: victim, Predicate: "is lost", Choices: 3, Varied: true},
 		MembersBefore: []string{"db-1", "db-2", "db-3"},
 		Moments:       map[string]int64{string(harness.Struck): 5000},
 		Backups:       []reports.Backup{{Name: "backup-001.db", File: "snapshot-1.db", Revision: 10}, {Name: "backup-002.db", File: "latest.db", Revision: 20}},

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -90,7 +91,7 @@ func JUnit(w io.Writer, outcomes []Outcome) error {
 	}
 	for _, disaster := range sections.WithoutRunbook(drills) {
 		skipped := &junitProblem{Type: "not tried", Message: "the plan has no runbook for this disaster"}
-		suite.Cases = append(suite.Cases, junitCase{junitID: junitID{Name: disaster, Class: suite.Cases[0].Class}, Time: seconds(0), Skipped: skipped})
+		suite.Cases = append(suite.Cases, junitCase{Name: disaster, Class: suite.Cases[0].Class, Time: seconds(0), Skipped: skipped})
 	}
 	suite.Time = seconds(total)
 	return writeJUnit(w, suite)
@@ -150,7 +151,7 @@ func junitError(err error) *junitProblem {
 
 func junitOf(o Outcome) junitCase {
 	c := junitCase{
-		junitID: junitID{Class: "firedrill." + o.Runtime}, Time: seconds(o.Took.Seconds()),
+		Class: "firedrill." + o.Runtime, Time: seconds(o.Took.Seconds()),
 	}
 	if o.Seed != 0 { // seeds begin at 1; a drill that nobody ran has none
 		c.Properties = append(c.Properties, junitProperty{"seed", fmt.Sprint(o.Seed)})
@@ -185,17 +186,17 @@ func seconds(s float64) string { return fmt.Sprintf("%.3f", s) }
 func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke error) error {
 	r = legible(r)
 	broke = legible(broke)
-	suite := junitSuite{Name: "firedrill rehearse", junitTotals: junitTotals{Time: seconds(took.Seconds())}}
+	suite := junitSuite{Name: "firedrill rehearse", Time: seconds(took.Seconds())}
 	class := "firedrill.rehearse"
 	if r.Runtime != "" {
 		class += "." + r.Runtime
 	}
 	if broke != nil {
-		suite.Cases = []junitCase{{junitID: junitID{Name: "rehearse", Class: class}, Time: suite.Time, Error: junitError(broke)}}
+		suite.Cases = []junitCase{{Name: "rehearse", Class: class, Time: suite.Time, Error: junitError(broke)}}
 		return writeJUnit(w, suite)
 	}
 	for i, f := range r.Findings {
-		c := junitCase{junitID: junitID{Name: f.Check, Class: class}, Time: seconds(0), Properties: []junitProperty{{"claim", f.Claim}}}
+		c := junitCase{Name: f.Check, Class: class, Time: seconds(0), Properties: []junitProperty{{"claim", f.Claim}}}
 		if i == 0 { // the first case has the whole result
 			result := sections.Rehearsal(r)
 			c.Time = suite.Time
@@ -203,11 +204,12 @@ func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke 
 			c.Out = Style{}.text(result)
 		}
 		if f.Verdict != harness.Held {
-			text := f.Claim + "\n" + f.Detail
+			var text strings.Builder
+			text.WriteString(f.Claim + "\n" + f.Detail)
 			for _, o := range f.Offending {
-				text += "\n- " + o
+				text.WriteString("\n- " + o)
 			}
-			c.Failure = &junitProblem{Type: f.Verdict.String(), Message: f.Detail, Text: text}
+			c.Failure = &junitProblem{Type: f.Verdict.String(), Message: f.Detail, Text: text.String()}
 		}
 		suite.Cases = append(suite.Cases, c)
 	}

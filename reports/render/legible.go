@@ -20,8 +20,8 @@ func makeLegible(v reflect.Value) {
 	case reflect.String:
 		v.SetString(harness.Printable(v.String()))
 	case reflect.Struct:
-		for i := range v.NumField() {
-			if field := v.Field(i); field.CanSet() {
+		for _, field := range v.Fields() {
+			if field := field; field.CanSet() {
 				makeLegible(field)
 			}
 		}

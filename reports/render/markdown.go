@@ -177,14 +177,15 @@ func (m markdownWriter) finding(f sections.Finding) string {
 	if f.Check != "" {
 		f.Check = codeSpan(f.Check)
 	}
-	text := fmt.Sprintf("- **%s** %s: %s\n", f.Word, f.Name(), m.text(f.Detail, longestSentence))
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("- **%s** %s: %s\n", f.Word, f.Name(), m.text(f.Detail, longestSentence)))
 	for _, op := range f.Offending {
-		text += "  - " + codeSpan(m.cut(op, longestSentence)) + "\n"
+		text.WriteString("  - " + codeSpan(m.cut(op, longestSentence)) + "\n")
 	}
 	if f.Todo != "" {
-		text += "  - to do: " + f.Todo + "\n"
+		text.WriteString("  - to do: " + f.Todo + "\n")
 	}
-	return text
+	return text.String()
 }
 
 // list returns as many items as there is room for, and says how many it leaves out.

@@ -15,8 +15,8 @@ func TestThePlanOfALargeProjectFitsAScreen(t *testing.T) {
 		Drills:    []render.PlannedDrill{{Scenario: "quorum-lost"}},
 		RealHosts: []reports.PlanPart{{Kind: "cluster"}},
 		Checks:    []reports.PlannedChecks{{Promises: strings.Fields(strings.Repeat("every-member-serves ", 20))}},
-	}
-	p.Summary = []reports.PlanFact{{Name: "cluster", Values: []string{long, long, long}}}
+
+		Summary: []reports.PlanFact{{Name: "cluster", Values: []string{long, long, long}}}}
 	w := reports.PlanWarning{Problem: "the hosts lack", Hint: long}
 	for i := range 12 {
 		w.Items = append(w.Items, reports.PlanItem{Name: fmt.Sprint("program-", i), Places: []string{"roles/etcd/tasks/main.yml:9"}})

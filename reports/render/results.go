@@ -56,16 +56,17 @@ func (s Style) Short(r reports.Report) string {
 	r = legible(r)
 	result := sections.Drill(sections.Outcome{Report: r}, "", sections.Screen)
 	oneLine := strings.NewReplacer("\n", " ").Replace
-	text := oneLine(result.Sentence) + "\n" + s.verdictWord(result) + "  " + result.Title + " " + result.Setting + "\n"
+	var text strings.Builder
+	text.WriteString(oneLine(result.Sentence) + "\n" + s.verdictWord(result) + "  " + result.Title + " " + result.Setting + "\n")
 	facts := []sections.Fact{
 		{Name: "assumed", Value: result.Assumed}, {Name: "but", Value: sections.Reservations(result, r)}, {Name: "evidence", Value: r.Directory},
 	}
 	for _, f := range facts {
 		if f.Value != "" {
-			text += padded("  "+f.Name, 2+factWidth) + oneLine(f.Value) + "\n"
+			text.WriteString(padded("  "+f.Name, 2+factWidth) + oneLine(f.Value) + "\n")
 		}
 	}
-	return text
+	return text.String()
 }
 
 // Table returns a line for each drill, and counts the verdicts. Drills with Kubernetes are then compared by their command.

@@ -31,7 +31,7 @@ func SearchJUnit(w io.Writer, r reports.Search) error {
 	r = legible(r)
 	result := sections.Search(r, sections.Text)
 	c := junitCase{
-		junitID:    junitID{Name: "chaos", Class: "firedrill." + r.Runtime},
+		Name: "chaos", Class: "firedrill." + r.Runtime,
 		Time:       seconds((time.Duration(r.Took) * time.Millisecond).Seconds()),
 		Properties: []junitProperty{{"seed", fmt.Sprint(r.Seed)}, {"verdict", result.Verdict}, {"schedules held", fmt.Sprint(r.Held)}},
 	}
@@ -46,7 +46,7 @@ func SearchJUnit(w io.Writer, r reports.Search) error {
 	default:
 		c.Failure = &junitProblem{Type: result.Verdict, Message: result.Sentence, Text: text}
 	}
-	suite := junitSuite{Name: "firedrill chaos", junitTotals: junitTotals{Time: c.Time}, Cases: []junitCase{c}}
+	suite := junitSuite{Name: "firedrill chaos", Time: c.Time, Cases: []junitCase{c}}
 	for _, k := range r.Kinds {
 		if k.CannotRun != "" {
 			id := junitID{Name: c.Name + " with " + k.Kind, Class: c.Class}

@@ -54,9 +54,9 @@ func (s Style) colour(verdict, word string) string {
 // breaks stay. A word that is longer has a line of its own.
 func fold(text string, width int) []string {
 	var lines []string
-	for _, paragraph := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
+	for paragraph := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
 		line := ""
-		for _, word := range strings.Fields(paragraph) {
+		for word := range strings.FieldsSeq(paragraph) {
 			switch {
 			case line == "":
 				line = word

@@ -26,17 +26,17 @@ func SweepJUnit(w io.Writer, r policy.Result) error {
 		}
 	}
 
-	whole := junitCase{junitID: junitID{Name: "sweep", Class: class}, Time: seconds(took.Seconds()), Out: Style{}.text(result)}
+	whole := junitCase{Name: "sweep", Class: class, Time: seconds(took.Seconds()), Out: Style{}.text(result)}
 	if broke != nil {
 		whole.Error = junitError(broke)
 	} else {
 		whole.Failure = junitFailure(r.Verdict(), result.Sentence)
 	}
 
-	suite := junitSuite{Name: "firedrill policy", junitTotals: junitTotals{Time: whole.Time}, Cases: []junitCase{whole}}
+	suite := junitSuite{Name: "firedrill policy", Time: whole.Time, Cases: []junitCase{whole}}
 	for _, target := range r.Targets {
 		suite.Cases = append(suite.Cases, junitCase{
-			junitID: junitID{Name: target.Target, Class: class},
+			Name: target.Target, Class: class,
 			Time:    seconds(0),
 			Failure: junitFailure(target.Verdict, target.Detail),
 		})

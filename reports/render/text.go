@@ -46,19 +46,20 @@ func (s Style) header(r sections.Result) string {
 	if s.Width > 0 {
 		line = s.hang(verdict, visible(verdict)+2, title)
 	}
-	text := s.paragraph(0, r.Sentence)
+	var text strings.Builder
+	text.WriteString(s.paragraph(0, r.Sentence))
 	if c := r.Cause; c != nil {
-		text += s.observation(c.Line.Name, c.Line) + s.headerFact("to do", c.Remedy) + "\n"
+		text.WriteString(s.observation(c.Line.Name, c.Line) + s.headerFact("to do", c.Remedy) + "\n")
 	}
-	text += line
+	text.WriteString(line)
 	for i, o := range r.Observations {
 		if i > 0 && r.Observations[i-1].Name == o.Name {
-			text += s.observation("", o)
+			text.WriteString(s.observation("", o))
 		} else {
-			text += s.observation(o.Name, o)
+			text.WriteString(s.observation(o.Name, o))
 		}
 	}
-	return text + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
+	return text.String() + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
 		s.headerFact("assumed", r.Assumed) + s.headerFact("not varied", r.NotVaried) + s.headerFact("but", r.But)
 }
 
@@ -68,15 +69,16 @@ func (s Style) verdictWord(r sections.Result) string {
 
 // observation returns an observation beside a label. The lines of its diff are not wrapped.
 func (s Style) observation(label string, o sections.Observation) string {
-	text := s.headerFact(label, strings.TrimSpace(o.Head()+"\n"+o.Result))
+	var text strings.Builder
+	text.WriteString(s.headerFact(label, strings.TrimSpace(o.Head()+"\n"+o.Result)))
 	for _, line := range o.Diff {
 		colour := green
 		if strings.HasPrefix(line, "-") {
 			colour = red
 		}
-		text += padded("", 2+factWidth) + s.paint(colour, line) + "\n"
+		text.WriteString(padded("", 2+factWidth) + s.paint(colour, line) + "\n")
 	}
-	return text + s.headerFact("", o.More)
+	return text.String() + s.headerFact("", o.More)
 }
 
 func (s Style) headerFact(name, value string) string {
@@ -99,11 +101,11 @@ func (s Style) section(section sections.Section, indent int) string {
 	for _, text := range section.Paragraphs {
 		blocks = append(blocks, s.paragraph(indent, text))
 	}
-	list := ""
+	var list strings.Builder
 	for _, item := range section.List {
-		list += s.hang(padded("", indent)+"-", indent+2, item)
+		list.WriteString(s.hang(padded("", indent)+"-", indent+2, item))
 	}
-	blocks = append(blocks, s.table(section, indent), s.findings(section.Findings, indent), list, s.facts(section, indent), s.paragraph(indent, section.Note))
+	blocks = append(blocks, s.table(section, indent), s.findings(section.Findings, indent), list.String(), s.facts(section, indent), s.paragraph(indent, section.Note))
 	for _, inner := range section.Sections {
 		blocks = append(blocks, s.section(inner, indent))
 	}

@@ -21,7 +21,7 @@ func struckInTurn(verdicts string) (drills []render.Outcome) {
 		r := reports.Report{
 			Scenario: "member-lost", Cluster: "./ours",
 			Verdict: map[rune]harness.Verdict{'h': harness.Held, 'v': harness.Violated, 'i': harness.Inconclusive}[letter],
-			Victims: &harness.VictimsRecord{Victims: harness.Victims{Hosts: []string{host}, Subject: host, Predicate: "is lost"}, Choices: 3, Varied: true, Leader: "m2"},
+			Victims: &harness.VictimsRecord{Hosts: []string{host}, Subject: host, Predicate: "is lost", Choices: 3, Varied: true, Leader: "m2"},
 		}
 		if letter == 'b' {
 			r.Victims.Subject = "db-" + host[1:]

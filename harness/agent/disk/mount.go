@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/hanwen/go-fuse/v2/fs"
-	"github.com/hanwen/go-fuse/v2/fuse"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
@@ -165,7 +164,7 @@ func (s *fileSystem) serve(dir string) error {
 	valid := time.Second // caching is safe, because only this server changes the backing directory
 	_, err = fs.Mount("/dev/fd/3", &node{below.(*fs.LoopbackNode), s}, &fs.Options{
 		EntryTimeout: &valid, AttrTimeout: &valid, NullPermissions: true,
-		MountOptions: fuse.MountOptions{MaxWrite: maxBytes, DisableXAttrs: true, DisableSplice: true, ExplicitDataCacheControl: true},
+		MaxWrite: maxBytes, DisableXAttrs: true, DisableSplice: true, ExplicitDataCacheControl: true,
 	})
 	return err
 }

@@ -57,16 +57,16 @@ func (d *inDocker) planServices() error {
 	if d.call.Options.Has("--no-deps") {
 		services = "--no-deps " + services
 	}
-	networks := "" // commands that create the networks, because the user's script that normally does so is bypassed
+	var networks strings.Builder // commands that create the networks, because the user's script that normally does so is bypassed
 	for _, name := range d.External {
 		if !slices.Contains(c.Networks, name) {
 			c.ScriptNetworks = append(c.ScriptNetworks, name)
-			networks += "docker network create " + quoted(name) + "; "
+			networks.WriteString("docker network create " + quoted(name) + "; ")
 		}
 	}
-	c.Create = networks + c.ComposeCommand + " up --no-start " + services
+	c.Create = networks.String() + c.ComposeCommand + " up --no-start " + services
 	if len(leftOut) > 0 {
-		c.PartialStart = networks + c.ComposeCommand + " up -d " + services
+		c.PartialStart = networks.String() + c.ComposeCommand + " up -d " + services
 		n.warnOfPartialStart()
 	}
 	return errors.Join(obstacles...)

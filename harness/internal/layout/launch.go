@@ -41,7 +41,7 @@ type node struct {
 
 // scratch returns a node with the same files, for reading a unit that is not etcd's.
 func (n *node) scratch() *node {
-	return &node{Member: Member{Hostname: n.Hostname}, cluster: n.cluster, files: n.files}
+	return &node{Hostname: n.Hostname, cluster: n.cluster, files: n.files}
 }
 
 // onHost translates a path as etcd sees it into the path on the host.

@@ -73,11 +73,12 @@ func (m Member) FaultableDisk() string {
 
 // ResetDisksScript returns the commands that give OwnDisks the owner and the mode of a new file system.
 func (m Member) ResetDisksScript() string {
-	script := "true"
+	var script strings.Builder
+	script.WriteString("true")
 	for _, dir := range m.OwnDisks() {
-		script += fmt.Sprintf(" && chown 0:0 %[1]s && chmod 755 %[1]s", words.Quote(dir))
+		script.WriteString(fmt.Sprintf(" && chown 0:0 %[1]s && chmod 755 %[1]s", words.Quote(dir)))
 	}
-	return script
+	return script.String()
 }
 
 // IsMountPath reports whether a host can have a mount point at a path.

@@ -59,7 +59,7 @@ func (s *Survey) Files() []File {
 }
 
 func (s *Survey) node() *node {
-	return &node{Member: Member{Hostname: s.hostname, Aliases: s.aliases}, cluster: &Cluster{}, files: s.files, fetch: s.Add}
+	return &node{Hostname: s.hostname, Aliases: s.aliases, cluster: &Cluster{}, files: s.files, fetch: s.Add}
 }
 
 // AddEtcd collects the files of etcd's unit, static Pod or docker-start, and returns as much of the member as they define. It

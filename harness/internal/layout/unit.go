@@ -18,7 +18,7 @@ import (
 // UnitSettings returns the settings with which a unit would start etcd on the running host whose file system is at root. It
 // fails if the settings cannot be derived from the files.
 func UnitSettings(root, unit, hostname string) (*etcdconfig.Config, error) {
-	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root}
+	n := &node{Hostname: hostname, cluster: &Cluster{}, root: root}
 	if err := n.readUnit(unit); err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 // UnitFiles is like UnitSettings, but also returns the paths of the files that it read. If the settings cannot be derived,
 // config is nil and the last path is the invalid file.
 func UnitFiles(root, unit, hostname string) (paths []string, config *etcdconfig.Config) {
-	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root}
+	n := &node{Hostname: hostname, cluster: &Cluster{}, root: root}
 	if n.readUnit(unit) != nil || n.readConfig() != nil {
 		return n.Sources, nil
 	}
@@ -55,7 +55,7 @@ func ContainerInputs(root, hostname, unit string, c *Container) []string {
 func Inputs(argv, env []string) []string { return slices.Concat(argv, variablesWith("", env)) }
 
 func readRunningHost(root, hostname, unit string, c *Container) (*node, error) {
-	n := &node{Member: Member{Hostname: hostname}, cluster: &Cluster{}, root: root, declared: c}
+	n := &node{Hostname: hostname, cluster: &Cluster{}, root: root, declared: c}
 	if unit == "" {
 		return n, startCommand{text: c.Start, place: c.Source}.read(n)
 	}

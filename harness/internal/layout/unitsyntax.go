@@ -136,12 +136,12 @@ func (n *node) readVariables(f File, env map[string]string) {
 			continue
 		}
 		name := strings.TrimSpace(text[at[2]:at[3]])
-		value := ""
+		var value strings.Builder
 		for _, part := range envQuoted.FindAllStringSubmatch(text[at[4]:at[5]], -1) {
-			value += part[1] + quotedEscape.ReplaceAllString(part[2], "$1")
+			value.WriteString(part[1] + quotedEscape.ReplaceAllString(part[2], "$1"))
 		}
 		if variableName.MatchString(name) {
-			env[name] = value + plainEscape.ReplaceAllString(strings.TrimRight(text[at[6]:at[7]], " \t\r"), "$1")
+			env[name] = value.String() + plainEscape.ReplaceAllString(strings.TrimRight(text[at[6]:at[7]], " \t\r"), "$1")
 		} else {
 			n.notes = append(n.notes, fmt.Sprintf("%s: systemd ignores this line, because %q is not a valid variable name", n.cluster.place(f, 1+strings.Count(text[:at[2]], "\n")), name))
 		}

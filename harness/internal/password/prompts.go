@@ -95,7 +95,8 @@ func hasFixedText(ps4 string) bool {
 
 func patternOf(ps4 string) *lazyregexp.Regexp {
 	parts := partsOf(ps4)
-	prompt := "^"
+	var prompt strings.Builder
+	prompt.WriteString("^")
 	for i, part := range parts {
 		pattern := partPattern(part)
 		switch {
@@ -104,9 +105,9 @@ func patternOf(ps4 string) *lazyregexp.Regexp {
 		case i == len(parts)-1 && pattern == anyText: // it must not end within a word
 			pattern = `(?:` + anyText + ` )??`
 		}
-		prompt += pattern
+		prompt.WriteString(pattern)
 	}
-	return lazyregexp.New(prompt + ` *(` + commandWithValues + `)`)
+	return lazyregexp.New(prompt.String() + ` *(` + commandWithValues + `)`)
 }
 
 // What the shell prints for a part of a prompt.

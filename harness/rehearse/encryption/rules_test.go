@@ -17,7 +17,7 @@ import (
 
 // stored returns an object as the API server stores it in protobuf.
 func stored(version, kind string) string {
-	envelope, _ := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: version, Kind: kind}, Raw: []byte("hunter2")}).Marshal()
+	envelope, _ := (&runtime.Unknown{APIVersion: version, Kind: kind, Raw: []byte("hunter2")}).Marshal()
 	return "k8s\x00" + string(envelope)
 }
 

@@ -71,7 +71,7 @@ func restarted(data harness.DataOrigin) *harness.Evidence {
 
 func TestARestartIsASetbackOnlyAfterAChange(t *testing.T) {
 	exits := []harness.HostExit{{Host: "m1", At: time.Minute + 2*time.Second}}
-	stop := []harness.HostExit{{Host: "m1", At: time.Minute + time.Millisecond, EtcdExit: harness.EtcdExit{Asked: true}}}
+	stop := []harness.HostExit{{Host: "m1", At: time.Minute + time.Millisecond, Asked: true}}
 	edit := func(host string) []harness.StepEffect {
 		return []harness.StepEffect{{Host: host, At: time.Minute - time.Second, Object: harness.ObjectConfiguration, Change: harness.ChangeModified}}
 	}
@@ -143,7 +143,7 @@ func TestAFailedScriptIsASetbackOnlyIfItChangedSomething(t *testing.T) {
 	g.Expect(Setbacks(edits, nil, nil, nil)).To(HaveLen(1))
 
 	stopsEtcd := failedScript()
-	stopsEtcd.Exits = []harness.HostExit{{Host: "m1", At: time.Minute, EtcdExit: harness.EtcdExit{Asked: true}}}
+	stopsEtcd.Exits = []harness.HostExit{{Host: "m1", At: time.Minute, Asked: true}}
 	g.Expect(Setbacks(stopsEtcd, nil, nil, nil)).To(HaveLen(1))
 }
 

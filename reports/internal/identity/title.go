@@ -3,6 +3,7 @@ package identity
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -81,16 +82,16 @@ func Titles(drills []Drill) []string {
 	}
 
 	return lists.Map(drills, func(d Drill) string {
-		added := ""
+		var added strings.Builder
 		similar := byTitle[d.Title()]
 		for _, detail := range details {
 			own := detail(d)
 			same := lists.Filter(similar, func(other Drill) bool { return detail(other) == own })
 			if own != "" && len(same) < len(similar) {
-				added += ", " + own
+				added.WriteString(", " + own)
 			}
 			similar = same
 		}
-		return d.titleWith(added)
+		return d.titleWith(added.String())
 	})
 }

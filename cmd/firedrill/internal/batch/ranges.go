@@ -3,6 +3,7 @@ package batch
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/dustin/go-humanize"
 
@@ -17,7 +18,7 @@ func withoutNumbers(text string) string { return number.ReplaceAllString(text, "
 
 // withRanges merges texts that differ only in their numbers, as in "a database of 1.2 MiB to 1.5 MiB".
 func withRanges(texts []string) string {
-	merged := ""
+	var merged strings.Builder
 	copied := 0
 	for i, match := range number.FindAllStringSubmatchIndex(texts[0], -1) {
 		var values []string
@@ -26,13 +27,13 @@ func withRanges(texts []string) string {
 		}
 		slices.SortFunc(values, func(x, y string) int { return cmp.Compare(valueOf(x), valueOf(y)) })
 
-		merged += texts[0][copied:match[4]] + values[0]
+		merged.WriteString(texts[0][copied:match[4]] + values[0])
 		if highest := values[len(values)-1]; highest != values[0] {
-			merged += " to " + highest
+			merged.WriteString(" to " + highest)
 		}
 		copied = match[5]
 	}
-	return merged + texts[0][copied:]
+	return merged.String() + texts[0][copied:]
 }
 
 func valueOf(text string) uint64 {

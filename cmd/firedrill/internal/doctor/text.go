@@ -42,7 +42,7 @@ var conclusions = map[State]string{
 
 // hang formats a label followed by text with a hanging indent: the text starts at column, and is wrapped at width.
 func hang(label string, column, width int, text string) string {
-	var lines string
+	var lines strings.Builder
 	line := fmt.Sprintf("%-*s", column, label)
 	for i, word := range strings.Fields(harness.Printable(text)) {
 		switch {
@@ -51,9 +51,9 @@ func hang(label string, column, width int, text string) string {
 		case len(line)+1+len(word) <= width:
 			line += " " + word
 		default:
-			lines += line + "\n"
+			lines.WriteString(line + "\n")
 			line = strings.Repeat(" ", column) + word
 		}
 	}
-	return lines + line + "\n"
+	return lines.String() + line + "\n"
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -29,7 +28,7 @@ func TestOutagePageHasARowForEachDisaster(t *testing.T) {
 		for _, job := range []*StarterJob{nil, {InstallCommand: Installer}} {
 			draft := Draft{StarterJob: job}
 			for _, file := range scripts {
-				draft.Runbooks = append(draft.Runbooks, Runbook{Runbook: starter.Runbook{File: file}})
+				draft.Runbooks = append(draft.Runbooks, Runbook{File: file})
 			}
 			page, err := draft.readme()
 			if err != nil {

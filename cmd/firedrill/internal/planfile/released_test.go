@@ -6,8 +6,6 @@ import (
 	"testing"
 
 	. "github.com/onsi/gomega"
-
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 )
 
 func TestUpdateLosesNoCallOfTheInstaller(t *testing.T) {
@@ -17,7 +15,7 @@ func TestUpdateLosesNoCallOfTheInstaller(t *testing.T) {
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(os.Mkdir(RunbookDir, 0o700)).To(Succeed())
 	draft := Draft{
-		Runbooks:     []Runbook{{Runbook: starter.Runbook{File: "restore.sh"}}},
+		Runbooks:     []Runbook{{File: "restore.sh"}},
 		StarterJob:   &StarterJob{},
 		StarterFiles: map[string]string{"facts.bash": "hosts=(m1)\nclient_url=([m1]=https://m1:2379)\nowner=etcd\n"},
 	}

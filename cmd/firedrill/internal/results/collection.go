@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/document"
 )
 
 // Collection has all results at some locations. Call Open before reading it, and Close when the evidence is no longer needed.
@@ -197,7 +196,7 @@ func (c *Collection) readFiles(ctx context.Context) error {
 
 // readDrill identifies the drill in a run directory by the cheapest source: its summary, its report, or its evidence.
 func (c *Collection) readDrill(f foundFile, summary *reports.Report) ([]*Run, error) {
-	run := &Run{Document: document.Document{Drill: summary, File: filepath.Dir(f.shown)}, dir: filepath.Dir(f.path)}
+	run := &Run{Drill: summary, File: filepath.Dir(f.shown), dir: filepath.Dir(f.path)}
 	if summary != nil {
 		return []*Run{run}, nil
 	}
@@ -232,7 +231,7 @@ func runsIn(files ...File) (runs []*Run, err error) {
 func (c *Collection) mergeHistory() {
 	all := c.Runs
 	for _, e := range c.history {
-		run := &Run{Document: document.Document{Drill: e.Drill, Rehearsal: e.Rehearsal, File: e.Directory}, Absence: Deleted, Home: e.home}
+		run := &Run{Drill: e.Drill, Rehearsal: e.Rehearsal, File: e.Directory, Absence: Deleted, Home: e.home}
 		if e.Directory == "" {
 			run.Absence = Unfinished
 		}

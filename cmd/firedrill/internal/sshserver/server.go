@@ -127,7 +127,7 @@ func (s *Server) spawn(do func()) {
 func (s *Server) config(game Game) *ssh.ServerConfig {
 	secure := ssh.SupportedAlgorithms()
 	config := &ssh.ServerConfig{
-		Config:                  ssh.Config{KeyExchanges: secure.KeyExchanges, Ciphers: secure.Ciphers, MACs: secure.MACs},
+		KeyExchanges: secure.KeyExchanges, Ciphers: secure.Ciphers, MACs: secure.MACs,
 		PublicKeyAuthAlgorithms: secure.PublicKeyAuths,
 		MaxAuthTries:            maxKeysOffered,
 		PublicKeyCallback: func(conn ssh.ConnMetadata, key ssh.PublicKey) (*ssh.Permissions, error) {

@@ -60,26 +60,27 @@ func (s *Status) answer() string {
 		}
 	}
 	word := map[harness.Verdict]string{harness.Held: "READY", harness.Violated: "NOT READY", harness.Inconclusive: "NOT PROVEN"}[s.Verdict]
-	text := fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill")))
 	if len(s.Obstacles) > 0 {
-		text += "; a runbook cannot run on your nodes"
+		text.WriteString("; a runbook cannot run on your nodes")
 	}
 	switch {
 	case len(s.Differences) == 0:
 	case s.Differences[0].Detail == noRestore:
-		text += "; " + noRestore
+		text.WriteString("; " + noRestore)
 	default:
-		text += "; they differ from production"
+		text.WriteString("; they differ from production")
 	}
 	for _, row := range s.checks() {
 		if row.isOpen() {
-			text += "; " + row.Name + " " + string(row.State)
+			text.WriteString("; " + row.Name + " " + string(row.State))
 		}
 	}
 	if s.Verdict == harness.Held && s.plan.isExample() {
-		text += ", for the example"
+		text.WriteString(", for the example")
 	}
-	return text
+	return text.String()
 }
 
 // fullDetail also names the changes since a run that did not pass.

@@ -32,7 +32,7 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 			restoring = append(restoring, sc.Name)
 		}
 	}
-	var reasons string
+	var reasons strings.Builder
 	for _, name := range s.Plan.Sweep.Procedures {
 		sc, restores := recoveries[name]
 		switch {
@@ -45,12 +45,12 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		for _, members := range s.Plan.Sweep.Members {
 			if u := (policy.Untried{Procedure: name, Members: members, Reason: s.whyUnsuited(sc, members)}); u.Reason != "" {
 				s.Untried = append(s.Untried, u)
-				reasons += "\n  " + u.String()
+				reasons.WriteString("\n  " + u.String())
 			}
 		}
 	}
 	if len(s.points()) == 0 {
-		return hint.Add(errors.New("no procedure supports any of the requested cluster sizes:"+reasons),
+		return hint.Add(errors.New("no procedure supports any of the requested cluster sizes:"+reasons.String()),
 			"firedrill explain %s shows the required number of members", s.Plan.Sweep.Procedures[0])
 	}
 

@@ -65,8 +65,8 @@ func newTunnel(b realhost.Boot) (t tunnel, err error) {
 		return t, err
 	}
 	err = netlink.LinkAdd(&netlink.Vxlan{
-		LinkAttrs: netlink.LinkAttrs{Name: name, Namespace: netlink.NsFd(t.network.fd()), MTU: 1450, TxQLen: -1},
-		VxlanId:   1, Port: 4789, SrcAddr: b.Endpoint.AsSlice(), Learning: true,
+		Name: name, Namespace: netlink.NsFd(t.network.fd()), MTU: 1450, TxQLen: -1,
+		VxlanId: 1, Port: 4789, SrcAddr: b.Endpoint.AsSlice(), Learning: true,
 	})
 	if err != nil {
 		return t, err
@@ -115,9 +115,8 @@ func (t tunnel) remove() error {
 
 // addMacvlan adds a macvlan link on the tunnel to the network namespace of process pid. The MAC address is derived from id.
 func (t tunnel) addMacvlan(name string, pid int, id netip.Addr) error {
-	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE, LinkAttrs: netlink.LinkAttrs{
-		Name: name, ParentIndex: t.link.Attrs().Index, Namespace: netlink.NsPid(pid), TxQLen: -1, HardwareAddr: hardwareAddress(id),
-	}})
+	err := netlink.LinkAdd(&netlink.Macvlan{Mode: netlink.MACVLAN_MODE_BRIDGE,
+		Name: name, ParentIndex: t.link.Attrs().Index, Namespace: netlink.NsPid(pid), TxQLen: -1, HardwareAddr: hardwareAddress(id)})
 	if err != nil {
 		return fmt.Errorf("add a network link (requires the macvlan kernel module): %w", err)
 	}
@@ -136,7 +135,7 @@ func configure(name string, address netip.Addr, ipv6 ...netip.Addr) error {
 		return err
 	}
 	return errors.Join(
-		netlink.LinkSetUp(&netlink.Device{LinkAttrs: netlink.LinkAttrs{Name: "lo"}}),
+		netlink.LinkSetUp(&netlink.Device{Name: "lo"}),
 		netlink.LinkSetName(link, "eth0"),
 		netlink.LinkSetUp(link),
 		netlink.AddrAdd(link, &netlink.Addr{IPNet: netlink.NewIPNet(address.AsSlice())}),

@@ -160,7 +160,7 @@ func (in *inspection) add(path string, object harness.EffectObject, flag string)
 	if _, known := in.state.Files[path]; known || len(in.state.Files) >= maxFiles {
 		return
 	}
-	f := etcdfiles.File{FileAccess: harness.FileAccess{Path: path, Object: object, Flag: flag}}
+	f := etcdfiles.File{Path: path, Object: object, Flag: flag}
 	var stat unix.Stat_t
 	if unix.Stat(path, &stat) == nil {
 		f.Mode = fmt.Sprintf("%04o", stat.Mode&0o7777)

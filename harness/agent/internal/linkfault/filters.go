@@ -62,9 +62,8 @@ func newFilters(name string) (*filters, error) {
 // replace installs new rules before it removes the old ones, so that no packet leaks through a partition during the update. It
 // still works if root on the host has removed the qdisc or the old rules.
 func (f *filters) replace(rules []rule) error {
-	err := f.kernel.QdiscAdd(&netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{
-		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0),
-	}})
+	err := f.kernel.QdiscAdd(&netlink.Clsact{
+		LinkIndex: f.index, Parent: netlink.HANDLE_CLSACT, Handle: netlink.MakeHandle(0xffff, 0)})
 	if err != nil && !errors.Is(err, unix.EEXIST) {
 		return fmt.Errorf("add a clsact qdisc (requires the sch_ingress kernel module): %w", err)
 	}
@@ -85,7 +84,6 @@ func (f *filters) replace(rules []rule) error {
 }
 
 func (f *filters) filter(priority uint16) *netlink.U32 {
-	return &netlink.U32{FilterAttrs: netlink.FilterAttrs{
-		LinkIndex: f.index, Parent: netlink.HANDLE_MIN_EGRESS, Priority: priority, Protocol: unix.ETH_P_IP,
-	}}
+	return &netlink.U32{
+		LinkIndex: f.index, Parent: netlink.HANDLE_MIN_EGRESS, Priority: priority, Protocol: unix.ETH_P_IP}
 }

@@ -59,18 +59,18 @@ func (b *bundle) addHostNames() error {
 	ofHost, _ := os.ReadFile(hostsFile)                           // without the file there is nothing to add
 	containerNames, _ := os.ReadFile(realhost.ContainerNamesPath) // most hosts have none
 	isContainerName := func(name string) bool { return slices.Contains(strings.Fields(string(containerNames)), name) }
-	var missing string
+	var missing strings.Builder
 	for line := range strings.Lines(string(ofHost)) {
 		line = strings.Join(slices.DeleteFunc(strings.Fields(line), isContainerName), " ") + "\n"
 		first, _, _ := strings.Cut(line, " ")
 		if address, err := netip.ParseAddr(first); err == nil && !address.IsLoopback() && !strings.Contains(string(own), line) {
-			missing += line
+			missing.WriteString(line)
 		}
 	}
-	if missing == "" {
+	if missing.String() == "" {
 		return nil
 	}
-	return appendTo(b.Mounts[at].Source, missing)
+	return appendTo(b.Mounts[at].Source, missing.String())
 }
 
 func appendTo(name, text string) error {

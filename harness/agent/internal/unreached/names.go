@@ -119,7 +119,7 @@ func isNeeded(kind dnsmessage.Type, query realstep.Step) bool {
 func buildAnswer(query dnsmessage.Message, address netip.Addr) ([]byte, error) {
 	q := query.Questions[0]
 	answer := dnsmessage.Message{
-		Header:    dnsmessage.Header{ID: query.ID, Response: true, RecursionDesired: query.RecursionDesired, RecursionAvailable: true},
+		ID: query.ID, Response: true, RecursionDesired: query.RecursionDesired, RecursionAvailable: true,
 		Questions: []dnsmessage.Question{q},
 	}
 	if !address.IsValid() {

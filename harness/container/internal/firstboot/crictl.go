@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
@@ -22,15 +23,16 @@ func crictlCommand(m layout.Member) string {
 		return interpreter + "program=(" + realhost.ControlPlaneDir + "/crictl)\n" + crictlScript
 	}
 
-	images := words.Quote(m.Image)
+	var images strings.Builder
+	images.WriteString(words.Quote(m.Image))
 	for _, f := range m.Files {
 		if path.Dir(f.Path) != path.Dir(m.Manifest) {
 			continue
 		}
 		pod, _ := staticpod.Parse(f.Content) // a Pod without etcd has its images too
 		for _, image := range slices.Sorted(maps.Values(pod.Images)) {
-			images += " " + words.Quote(image)
+			images.WriteString(" " + words.Quote(image))
 		}
 	}
-	return interpreter + "program=(" + realhost.Program + " agent crictl)\nimages=(" + images + ")\n" + crictlScript
+	return interpreter + "program=(" + realhost.Program + " agent crictl)\nimages=(" + images.String() + ")\n" + crictlScript
 }

@@ -16,17 +16,18 @@ func mountPoints(m layout.Member) string {
 	if len(m.MountPoints) == 0 {
 		return ""
 	}
-	script := mountsScript
+	var script strings.Builder
+	script.WriteString(mountsScript)
 	for _, p := range m.MountPoints {
 		if slices.Contains(ownedBy(m), p.Path+"/") || p.Path == m.LogDir() {
-			script += call("own_if_empty", p.Path)
+			script.WriteString(call("own_if_empty", p.Path))
 		}
 		if member := m.DataDir + "/member"; strings.HasPrefix(p.Path+"/", member+"/") {
-			script += call("own", member, p.Path)
+			script.WriteString(call("own", member, p.Path))
 		}
 		if p.HasLostAndFound() {
-			script += call("add_lost_and_found", p.Path)
+			script.WriteString(call("add_lost_and_found", p.Path))
 		}
 	}
-	return script + call("keep_mounted", m.MountPaths()...)
+	return script.String() + call("keep_mounted", m.MountPaths()...)
 }

@@ -14,16 +14,17 @@ var standInScript string
 
 // standIns returns the commands that install stubs for the host's services that a drill does not run.
 func standIns(m layout.Member) string {
-	script := standInScript
+	var script strings.Builder
+	script.WriteString(standInScript)
 	for _, unit := range m.StandIns {
-		script += "enable_stand_in " + unit + "\n"
+		script.WriteString("enable_stand_in " + unit + "\n")
 	}
 	for _, s := range m.Services {
-		script += "prepare_stand_in " + realhost.StandInDir + "/" + s.Unit
+		script.WriteString("prepare_stand_in " + realhost.StandInDir + "/" + s.Unit)
 		for _, word := range append([]string{s.Program, strings.Join(s.Dependencies, "\n")}, s.DropIns...) {
-			script += " " + words.Quote(word)
+			script.WriteString(" " + words.Quote(word))
 		}
-		script += "\n"
+		script.WriteString("\n")
 	}
-	return script
+	return script.String()
 }

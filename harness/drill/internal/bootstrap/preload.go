@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -77,15 +78,15 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 	hosts := c.Site.Hosts
 	flags, _ := hosts.Flags(h.Name())
 	at := hosts.DataDir(h.Name())
-	member := ""
+	var member strings.Builder
 	for _, name := range []string{"name", "initial-advertise-peer-urls", "initial-cluster", "initial-cluster-token"} {
-		member += " --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name))
+		member.WriteString(" --" + name + " " + words.Quote(etcdconfig.Of(flags).Get(name)))
 	}
 	merge, err := c.uploadFirstStart(ctx, h)
 	if err != nil {
 		return err
 	}
-	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member, merge+c.ageCommands()))
+	out, err := h.Run(ctx, fmt.Sprintf(restoreScript, words.Quote(at.Dir), words.Quote(at.WAL), hosts.Etcdutl(), member.String(), merge+c.ageCommands()))
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ on m2 systemctl stop etcd || exit 1
 	for _, place := range []string{"r.sh:3", "r.sh:1, called from r.sh:4", "r.sh:1, called from r.sh:6", "r.sh:99", "other.sh:2", ""} {
 		ev.Steps = append(ev.Steps, harness.StepRecord{Kind: harness.StepCommand, Outcome: harness.StepFailed, Place: place})
 	}
-	ev.FailedLines = []harness.FailedLine{{StepFailure: harness.StepFailure{Place: "r.sh:2"}}}
+	ev.FailedLines = []harness.FailedLine{{Place: "r.sh:2"}}
 	if got, want := IgnoredPlaces(ev), []string{"r.sh:1, called from r.sh:4", "r.sh:2"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

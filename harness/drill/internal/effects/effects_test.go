@@ -76,11 +76,11 @@ func (h *host) expect(t *testing.T, want string) {
 }
 
 func config(text string) etcdfiles.File {
-	return etcdfiles.File{FileAccess: harness.FileAccess{Object: harness.ObjectConfiguration, Mode: "0644"}, Identity: text, Text: text}
+	return etcdfiles.File{Object: harness.ObjectConfiguration, Mode: "0644", Identity: text, Text: text}
 }
 
 func data(identity, owner string) etcdfiles.File {
-	return etcdfiles.File{FileAccess: harness.FileAccess{Object: harness.ObjectData, Flag: "data-dir", Mode: "0700", Owner: owner}, Identity: identity}
+	return etcdfiles.File{Object: harness.ObjectData, Flag: "data-dir", Mode: "0700", Owner: owner, Identity: identity}
 }
 
 func TestAFileThatReturnsIsComparedWithItsLastContent(t *testing.T) {

@@ -38,7 +38,7 @@ func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 		Applications: []harness.ApplicationRecord{{States: []harness.ApplicationState{{Text: v}}, Waits: []harness.ApplicationWait{{Text: v}}}},
 		DatasetAfter: &harness.Dataset{Newest: v, App: harness.AppState{WrongValue: v}, Foreign: &harness.ForeignKeys{Prefixes: []string{v}}},
 		Interruption: &harness.InterruptionRecord{Name: v},
-		Exits:        []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "panic: " + v}}},
+		Exits:        []harness.HostExit{{Words: "panic: " + v}},
 		Trials:       []harness.TrialRecord{{Restarts: []harness.Restart{{Differs: "etcd exited: panic: " + v}}}},
 		Kubernetes: &harness.KubernetesRecord{
 			Informers: []harness.InformerRecord{{Differing: []string{"secret/" + v}}},

@@ -41,11 +41,12 @@ func largestDatabase(members []harness.MemberView) (size int64) {
 // FreeSpace returns the bytes that an ordinary user can still write in a system container. It measures the disk of the container
 // engine and the disks of those dirs that exist, and returns the lowest result.
 func FreeSpace(ctx context.Context, h harness.Host, dirs ...string) (int64, error) {
-	script := "stat --file-system --format '%a %S' /var/lib"
+	var script strings.Builder
+	script.WriteString("stat --file-system --format '%a %S' /var/lib")
 	for _, dir := range dirs {
-		script += " " + words.Quote(dir)
+		script.WriteString(" " + words.Quote(dir))
 	}
-	out, err := h.Run(ctx, script)
+	out, err := h.Run(ctx, script.String())
 	if err != nil {
 		return 0, err
 	}

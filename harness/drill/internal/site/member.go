@@ -89,12 +89,13 @@ func (s *Site) GiveToEtcd(ctx context.Context, h harness.Host, paths ...string) 
 	if owner == "" || len(paths) == 0 {
 		return nil
 	}
-	script := "chown -RH " + words.Quote(owner)
+	var script strings.Builder
+	script.WriteString("chown -RH " + words.Quote(owner))
 	for _, path := range paths {
-		script += " " + words.Quote(path)
+		script.WriteString(" " + words.Quote(path))
 	}
 	for _, path := range paths { // that of a mount point stays with root
-		script += fmt.Sprintf(" && { test ! -d %[1]s || chown 0:0 %[1]s; }", words.Quote(path+"/lost+found"))
+		script.WriteString(fmt.Sprintf(" && { test ! -d %[1]s || chown 0:0 %[1]s; }", words.Quote(path+"/lost+found")))
 	}
-	return supervisor.Run(ctx, h, script)
+	return supervisor.Run(ctx, h, script.String())
 }

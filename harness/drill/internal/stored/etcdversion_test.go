@@ -12,9 +12,9 @@ import (
 func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 	removed := []harness.VersionedCall{{Call: "etcdctl snapshot restore", Since: "3.6", Removed: true}}
 	columns := []harness.VersionedCall{{Call: "etcdctl endpoint status", Since: "3.6"}}
-	exits := []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "flag provided but not defined: -enable-v2"}}}
+	exits := []harness.HostExit{{Words: "flag provided but not defined: -enable-v2"}}
 	status := []harness.VersionedCall{{Call: "etcdctl snapshot status", Since: "3.6", Removed: true}}
-	typo := []harness.HostExit{{EtcdExit: harness.EtcdExit{Words: "flag provided but not defined: -force-new-clustr"}}}
+	typo := []harness.HostExit{{Words: "flag provided but not defined: -force-new-clustr"}}
 	began := map[harness.Mark]time.Duration{harness.ProcedureBegan: time.Second}
 	damaged := &harness.ComplicationRecord{Name: harness.BackupDamaged}
 	failed := harness.ProcedureRecord{Failed: "line 3", Failure: &harness.StepFailure{Output: "Error: unknown flag: --consistency"}}
@@ -25,7 +25,7 @@ func TestOnlyADifferenceBetweenBothVersionsExcusesAFailure(t *testing.T) {
 	}
 	exit := harness.Evidence{
 		VersionedCalls: columns, Procedure: failed, Marks: began, Down: []harness.DownMember{{Host: "m1"}},
-		Exits: []harness.HostExit{{Host: "m1", At: time.Minute, EtcdExit: harness.EtcdExit{Words: "open a.pem: no such file or directory"}}},
+		Exits: []harness.HostExit{{Host: "m1", At: time.Minute, Words: "open a.pem: no such file or directory"}},
 	}
 	for name, c := range map[string]struct {
 		ours, theirs string

@@ -32,7 +32,7 @@ func TestALimitationExcusesOnlyWhatItCanExplain(t *testing.T) {
 	} {
 		ev := &harness.Evidence{
 			Limitations: []harness.Limitation{c.limitation},
-			FailedLines: []harness.FailedLine{{StepFailure: harness.StepFailure{FirstError: "no first.db", Output: "no line.db"}}},
+			FailedLines: []harness.FailedLine{{FirstError: "no first.db", Output: "no line.db"}},
 			Steps: []harness.StepRecord{
 				{Command: "ls good.db", Outcome: harness.StepSucceeded},
 				{Output: harness.Output{Stderr: "no tested.db"}, Outcome: harness.StepFailed, Tolerated: true},

@@ -194,7 +194,7 @@ func TestStarvationDoesNotExcuseAnEtcdThatExitsAfterAnEarlierChange(t *testing.T
 		ev.Steps = append([]harness.StepRecord{{Number: 1, By: "r.sh", Host: "m1", Command: "mv new /var/lib/etcd", At: time.Second}}, ev.Steps...)
 		ev.Effects = []harness.StepEffect{{Step: 1, Host: "m1"}}
 		ev.Starts = []harness.HostStart{{Host: "m1", At: c.started, EtcdStart: &harness.EtcdStart{}}}
-		ev.Exits = []harness.HostExit{{Host: "m1", At: c.started + time.Second, EtcdExit: harness.EtcdExit{Code: 1}}}
+		ev.Exits = []harness.HostExit{{Host: "m1", At: c.started + time.Second, Code: 1}}
 		ev.After = []harness.MemberView{{Host: "m1"}}
 		ev.Down = []harness.DownMember{{Host: "m1", LastWords: c.lastWords}}
 
@@ -223,7 +223,7 @@ func TestOnlyAnEtcdThatExitsByItselfOutweighsStarvation(t *testing.T) {
 		ev.Steps = slices.Insert(ev.Steps, 0, harness.StepRecord{Number: 1, By: "r.sh", Host: "m1", At: time.Second})
 		ev.Effects = []harness.StepEffect{{Step: 1, Host: "m1"}}
 		ev.Starts = []harness.HostStart{{Host: "m1", At: 20 * time.Second, EtcdStart: &harness.EtcdStart{}}}
-		ev.Exits = []harness.HostExit{{Host: "m1", At: 21 * time.Second, EtcdExit: harness.EtcdExit{Code: 1}}}
+		ev.Exits = []harness.HostExit{{Host: "m1", At: 21 * time.Second, Code: 1}}
 		ev.After = []harness.MemberView{{Host: "m1"}}
 		ev.Down = []harness.DownMember{{Host: "m1", LastWords: "permission denied"}}
 		c.alter(ev)

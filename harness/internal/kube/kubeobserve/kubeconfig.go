@@ -32,8 +32,8 @@ func ClientConfig(kubeconfig []byte, dial func(context.Context) (net.Conn, error
 	user := file.Users[0].User
 	return &rest.Config{
 		Host: "https://kubernetes", QPS: -1, // kubeadm puts this name into the certificate of every API server
-		TLSClientConfig: rest.TLSClientConfig{CAData: file.Clusters[0].Cluster.CA, CertData: user.Cert, KeyData: user.Key},
-		Dial:            func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
-		Proxy:           http.ProxyURL(nil),
+		CAData: file.Clusters[0].Cluster.CA, CertData: user.Cert, KeyData: user.Key,
+		Dial:  func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx) },
+		Proxy: http.ProxyURL(nil),
 	}, nil
 }

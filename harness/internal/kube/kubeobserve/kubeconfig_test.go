@@ -13,6 +13,6 @@ func TestAKubeconfigOfAHostNamesNothingOnThisMachine(t *testing.T) {
 	config, err := ClientConfig([]byte(clusters+"users: [{user: {exec: {command: login}, tokenFile: token, client-key-data: a2V5}}]"), nil)
 	g.Expect(err).NotTo(HaveOccurred())
 	config.Dial, config.Proxy = nil, nil
-	g.Expect(*config).To(Equal(rest.Config{Host: "https://kubernetes", QPS: -1, TLSClientConfig: rest.TLSClientConfig{CAData: []byte("ca"), KeyData: []byte("key")}}))
+	g.Expect(*config).To(Equal(rest.Config{Host: "https://kubernetes", QPS: -1, CAData: []byte("ca"), KeyData: []byte("key")}))
 	g.Expect(ClientConfig([]byte(clusters+"users: [{user: {client-key: admin.key}}]"), nil)).Error().To(MatchError(ContainSubstring("no embedded")))
 }

@@ -77,7 +77,8 @@ func (n *node) composeCommand(c container) string {
 	if !isPath(dir) {
 		return ""
 	}
-	command := "cd " + quote(dir) + " && docker compose -p " + quote(c.compose("project")) + " --project-directory ."
+	var command strings.Builder
+	command.WriteString("cd " + quote(dir) + " && docker compose -p " + quote(c.compose("project")) + " --project-directory .")
 	for _, list := range []struct{ flag, label string }{{"-f", "project.config_files"}, {"--env-file", "project.environment_file"}} {
 		for file := range strings.FieldsFuncSeq(c.compose(list.label), func(r rune) bool { return r == ',' }) {
 			if !path.IsAbs(file) {
@@ -88,10 +89,10 @@ func (n *node) composeCommand(c container) string {
 				n.note("Compose created %s from %s, which was not copied", c.name, words.Quote(file))
 				return ""
 			}
-			command += " " + list.flag + " " + quote(strings.TrimPrefix(file, dir+"/"))
+			command.WriteString(" " + list.flag + " " + quote(strings.TrimPrefix(file, dir+"/")))
 		}
 	}
-	return command + " up -d " + quote(c.compose("service"))
+	return command.String() + " up -d " + quote(c.compose("service"))
 }
 
 // refusePlatform returns an error if one of the units belongs to an unsupported platform, such as K3s.

@@ -49,7 +49,7 @@ func (by Caller) Services(call shellscan.EngineCall) (services []Container, err 
 			if slices.ContainsFunc(services, func(c Container) bool { return c.Service == key.Value }) {
 				continue
 			}
-			s := service{Container: Container{Project: p.name, Service: key.Value, File: d.file, Line: key.Line}, project: &p}
+			s := service{Project: p.name, Service: key.Value, File: d.file, Line: key.Line, project: &p}
 			if err := s.read(); err != nil {
 				return nil, err
 			}

@@ -20,7 +20,7 @@ var nested = func() map[string][2]string {
 		"peer-cert-allowed-cn":              {peer, "allowed-cn"},
 		"peer-skip-client-san-verification": {peer, "skip-client-san-verification"},
 	}
-	for _, key := range strings.Fields("cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls") {
+	for key := range strings.FieldsSeq("cert-file key-file client-cert-file client-key-file client-cert-auth trusted-ca-file auto-tls") {
 		keys[key] = [2]string{client, key}
 		keys["peer-"+key] = [2]string{peer, key}
 	}

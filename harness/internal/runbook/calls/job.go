@@ -33,13 +33,14 @@ func (r *reader) readJob(host layout.Member) {
 // readJobCommand analyzes a command as a one-line script, padded with empty lines so that it keeps its original line number.
 func (r *reader) readJobCommand(command layout.JobCommand) {
 	at := location.Parse(command.Place).Innermost() // package layout always gives it a line
-	text := strings.Repeat("\n", at.Line-1)
+	var text strings.Builder
+	text.WriteString(strings.Repeat("\n", at.Line-1))
 	for _, variable := range command.Env {
 		name, value, _ := strings.Cut(variable, "=")
-		text += "export " + name + "=" + words.Quote(value) + "; "
+		text.WriteString("export " + name + "=" + words.Quote(value) + "; ")
 	}
 	r.shown[at.File] = at.File
-	r.shell.Source(&shellscan.Script{Path: at.File, Text: text + command.Text})
+	r.shell.Source(&shellscan.Script{Path: at.File, Text: text.String() + command.Text})
 }
 
 // debianScript matches the files of Debian that scripts read for their variables and functions.

@@ -45,7 +45,7 @@ const containerVerbs = "start stop restart kill pause rm rename exec cp up down"
 func byName(lists map[string]string) map[string]string {
 	reasons := map[string]string{}
 	for reason, names := range lists {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			reasons[name] = reason
 		}
 	}

@@ -13,7 +13,7 @@ func TestSSHGetsOnlyTheTypedLogin(t *testing.T) {
 		"-l ann.lee@corp.example": {User: "ann.lee@corp.example"},
 		"-l alice -p 2201":        {User: "alice", Port: 2201},
 	} {
-		m := member{Member: layout.Member{Login: login}}
+		m := member{Login: login}
 		if got := m.sshOptions(); got != want {
 			t.Errorf("got %q for %+v, want %q", got, login, want)
 		}

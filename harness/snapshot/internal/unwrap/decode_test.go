@@ -19,7 +19,7 @@ func TestTheUsersCommandOpensOnlyContentThatMayBeABackup(t *testing.T) {
 		"a backup in an archive": {"member/snap/db", byOpenSSL, "command, opaque false"},
 		"a secret in an archive": {"token", byOpenSSL, "encrypted, opaque false"},
 	} {
-		l := &layer{walk: &walk{Options: Options{DecryptCommand: "cat"}}, entry: c.entry}
+		l := &layer{walk: &walk{DecryptCommand: "cat"}, entry: c.entry}
 		format := l.wrapping([]byte(c.head))
 		if got := fmt.Sprintf("%s, opaque %t", format, l.opaque > 0); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)

@@ -125,12 +125,13 @@ func (c catalogue) conditions() string {
 			flags[own]++
 		}
 	}
-	text := fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
-		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
+		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly)))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
-		text += fmt.Sprintf(" %s used the flags %s.", words.Count(flags[own], "drill"), code(own))
+		text.WriteString(fmt.Sprintf(" %s used the flags %s.", words.Count(flags[own], "drill"), code(own)))
 	}
-	return text
+	return text.String()
 }
 
 // pseudoVersion matches the version that Go gives to a commit without a tag.

@@ -257,8 +257,8 @@ func fitsOf(result policy.Result, groups []group) (legend []LegendEntry, picture
 
 func fitPicture(result policy.Result, groups []group, phase policy.Phase) Picture {
 	k := chart.Scatter{
-		Heading: chart.Heading{ID: "fit-" + string(phase), Title: phase.Words() + " by database size"},
-		Name:    func(v float64) string { return policy.Size(v).String() },
+		ID: "fit-" + string(phase), Title: phase.Words() + " by database size",
+		Name: func(v float64) string { return policy.Size(v).String() },
 	}
 	k.Ticks = lists.Map(result.Sweep.Sizes, func(size policy.Size) float64 { return float64(size) })
 	slices.Sort(k.Ticks)

@@ -34,7 +34,7 @@ func (c course) timeline(id string) Section {
 
 // chart returns the drill's timeline between the offsets from and to.
 func (c course) chart(id, title string, from, to int64) chart.Timeline {
-	t := chart.Timeline{Heading: chart.Heading{ID: id, Title: title, Description: c.description()}, From: from, To: to, Origin: max(c.struck, 0)}
+	t := chart.Timeline{ID: id, Title: title, Description: c.description(), From: from, To: to, Origin: max(c.struck, 0)}
 	for i, s := range c.Strikes {
 		t.Flags = append(t.Flags, chart.Key{At: s.At, Key: flagKey(i, len(c.Strikes)), Title: strikeWords(s) + " at " + c.clock(s.At)})
 	}

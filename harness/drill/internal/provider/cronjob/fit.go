@@ -67,7 +67,7 @@ func (r *Runner) fit(pod *corev1.PodSpec) {
 		}
 	}
 	defaults := corev1.LocalObjectReference{Name: defaultsName}
-	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: defaultsName, VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: defaults}}})
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: defaultsName, ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: defaults}})
 	for _, c := range containersOf(pod) {
 		c.ImagePullPolicy = corev1.PullNever
 		c.Resources = corev1.ResourceRequirements{} // a node has only the resources of the local machine

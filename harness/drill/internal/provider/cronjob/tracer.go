@@ -68,7 +68,7 @@ func (t *Tracer) attach(pod *corev1.PodSpec, described []jobmanifest.Container) 
 		c.Args = words
 		setEnv(c, "BASH_ENV="+t.Dir+"/prelude", "FIREDRILL_SCRIPT="+c.Name)
 		volume := fmt.Sprint("firedrill-trace-", i)
-		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volume, VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: t.Dir + "/" + c.Name}}})
+		pod.Volumes = append(pod.Volumes, corev1.Volume{Name: volume, HostPath: &corev1.HostPathVolumeSource{Path: t.Dir + "/" + c.Name}})
 		c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volume, MountPath: t.Dir})
 	}
 }

@@ -95,7 +95,7 @@ func (p *Provider) recordStubs(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, name := range strings.Fields(out.Stdout) {
+		for name := range strings.FieldsSeq(out.Stdout) {
 			if slices.ContainsFunc(m.Services, func(s layout.Service) bool { return s.Unit == name }) {
 				stubs = append(stubs, name)
 			}

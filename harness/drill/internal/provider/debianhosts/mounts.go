@@ -16,11 +16,11 @@ func (p *Provider) mountPointsOf(ctx context.Context, h harness.Host) ([]string,
 	if wanted == nil {
 		return nil, nil
 	}
-	script := ""
+	var script strings.Builder
 	for _, dir := range wanted {
-		script += fmt.Sprintf("if /usr/bin/mountpoint -q %[1]s; then echo %[1]s; fi\n", words.Quote(dir))
+		script.WriteString(fmt.Sprintf("if /usr/bin/mountpoint -q %[1]s; then echo %[1]s; fi\n", words.Quote(dir)))
 	}
-	out, err := h.Run(ctx, script)
+	out, err := h.Run(ctx, script.String())
 	return strings.FieldsFunc(out.Stdout, func(c rune) bool { return c == '\n' }), err
 }
 

@@ -7,6 +7,7 @@ import (
 	"net"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
@@ -26,16 +27,17 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 	if err != nil {
 		return err
 	}
-	edit := "sed -i"
+	var edit strings.Builder
+	edit.WriteString("sed -i")
 	for _, h := range hosts {
 		change := p.site.Hosts.Moved(h.Name())
-		edit += fmt.Sprintf(" -e 's/^%s /%s /'", regexp.QuoteMeta(change.From), change.To)
+		edit.WriteString(fmt.Sprintf(" -e 's/^%s /%s /'", regexp.QuoteMeta(change.From), change.To))
 	}
-	if err := supervisor.Run(ctx, workstation, edit+" /etc/hosts"); err != nil {
+	if err := supervisor.Run(ctx, workstation, edit.String()+" /etc/hosts"); err != nil {
 		return err
 	}
 	return parallel.Do(slices.Concat(hosts, p.site.Hosts.Others()), func(h harness.Host) error {
-		return errors.Join(supervisor.Run(ctx, h, edit+" /etc/hosts"), supervisor.Run(ctx, h, fmt.Sprintf(editContainers, edit)), p.awaitSSH(ctx, h))
+		return errors.Join(supervisor.Run(ctx, h, edit.String()+" /etc/hosts"), supervisor.Run(ctx, h, fmt.Sprintf(editContainers, edit.String())), p.awaitSSH(ctx, h))
 	})
 }
 

@@ -30,10 +30,10 @@ func TestFirstChangeGoesToTheCommandThatMadeIt(t *testing.T) {
 		"an edit":                            {harness.Evidence{Effects: []harness.StepEffect{edit}}, 7},
 		"an effect before the edit is saved": {harness.Evidence{Effects: []harness.StepEffect{{Step: 8, At: 40 * s}, edit}}, 8},
 		"a look after the edit is saved":     {harness.Evidence{Effects: []harness.StepEffect{{Step: 9, At: 50 * s, Host: "m1", Name: "/etc/default/etcd"}}}, 7},
-		"a stop beside an editor":            {harness.Evidence{Exits: []harness.HostExit{{Host: "m1", At: 37 * s, EtcdExit: harness.EtcdExit{Asked: true}}}}, 6},
+		"a stop beside an editor":            {harness.Evidence{Exits: []harness.HostExit{{Host: "m1", At: 37 * s, Asked: true}}}, 6},
 		"a start just after a script":        {harness.Evidence{Starts: []harness.HostStart{{Host: "m3", At: 41 * s, EtcdStart: &harness.EtcdStart{}}}}, 8},
 		"a crash loop": {harness.Evidence{
-			Exits:  []harness.HostExit{{Host: "m1", At: 12 * s, EtcdExit: harness.EtcdExit{Code: 1}}},
+			Exits:  []harness.HostExit{{Host: "m1", At: 12 * s, Code: 1}},
 			Starts: []harness.HostStart{{Host: "m1", At: 12 * s, EtcdStart: &harness.EtcdStart{Unasked: true}}},
 		}, 5},
 	} {

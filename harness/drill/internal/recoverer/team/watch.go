@@ -49,7 +49,7 @@ func (g *GameDay) pollHosts(ctx context.Context) {
 	var hosts []gameday.Inside
 	var targets []observe.Target
 	for _, name := range g.site.Hosts.EverKnown() {
-		is := gameday.Inside{Host: gameday.Host{Name: name, Hostname: g.hostname(name), Members: []string{}, Asked: asked}, Power: string(bastion.Gone), Alarms: []string{}}
+		is := gameday.Inside{Name: name, Hostname: g.hostname(name), Members: []string{}, Asked: asked, Power: string(bastion.Gone), Alarms: []string{}}
 		if h := g.site.Hosts.Named(name); h != nil {
 			told := g.recovery.Look(ctx, h)
 			is.Power = string(told.Power)

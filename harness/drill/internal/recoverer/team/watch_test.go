@@ -15,7 +15,7 @@ import (
 
 // What a member tells is shown by names, as far as there are any.
 func TestMembersAreShownByName(t *testing.T) {
-	host := gameday.Inside{Host: gameday.Host{Name: "m1", Answers: true, Members: []string{}}, Power: "on", Alarms: []string{}}
+	host := gameday.Inside{Name: "m1", Answers: true, Members: []string{}, Power: "on", Alarms: []string{}}
 	view := harness.MemberView{
 		Host: "m1", Leader: 2, Revision: 17, Alarms: []string{"NOSPACE of 2"},
 		Members: []harness.Member{{ID: 2, Name: "m2"}, {ID: 1, Name: "m1"}, {ID: 0xabc}, {ID: 4, Name: "m4", Learner: true}},

@@ -71,8 +71,8 @@ func TestFailedLinesAreThoseThatNeverSucceededAndAreNoSteps(t *testing.T) {
 	run("s.sh:2", "ssh m1 rm a", "", 1)
 	run("s.sh:3", "grep -q a b", "", 2)
 	want := []harness.FailedLine{
-		{StepFailure: harness.StepFailure{Place: "s.sh:1", Command: "scp a $h:", Expanded: "scp a m1:", ExitCode: 1}},
-		{StepFailure: harness.StepFailure{Place: "s.sh:3", Command: "grep -q a b", ExitCode: 2}, Looks: true},
+		{Place: "s.sh:1", Command: "scp a $h:", Expanded: "scp a m1:", ExitCode: 1},
+		{Place: "s.sh:3", Command: "grep -q a b", ExitCode: 2, Looks: true},
 	}
 	steps := []harness.StepRecord{{Kind: harness.StepCommand, Place: "s.sh:2", Output: harness.Output{ExitCode: 1}}}
 	if got := f.withoutSteps(steps); !slices.Equal(got, want) {

@@ -226,9 +226,10 @@ func (r *runner) lastWords(ctx context.Context, m layout.Member, failedHere bool
 	if crashed := state.PID == 0 && state.LastExit != nil && !state.LastExit.Asked; err != nil || (!failedHere && !crashed) {
 		return ""
 	}
-	text := fmt.Sprintf("\netcd on %s: %s", m.Host, state)
+	var text strings.Builder
+	text.WriteString(fmt.Sprintf("\netcd on %s: %s", m.Host, state))
 	for line := range strings.Lines(r.workstation.site.Provider.Journal(ctx, m.Host, journalLines)) {
-		text += fmt.Sprintf("\njournal of %s: %s", m.Host, words.Clip(strings.TrimSpace(line), maxLogged))
+		text.WriteString(fmt.Sprintf("\njournal of %s: %s", m.Host, words.Clip(strings.TrimSpace(line), maxLogged)))
 	}
-	return text
+	return text.String()
 }

@@ -354,7 +354,7 @@ func (p *progress) Write(printed []byte) (int, error) {
 // command.
 func runWithProgress(t *testing.T, script string) (shown string, ofCommands string) {
 	t.Helper()
-	out := &progress{Stream: password.Stream{Masker: new(password.Masker)}}
+	out := &progress{Masker: new(password.Masker)}
 	tr := &trace{out: out, echo: out, seen: newSightings()}
 	tr.secrets.passwords = out.Masker
 	_, _ = io.WriteString(tr, inBash(t, "exec 250</dev/null 251>&1 2>&1; BASH_ENV=./trace.bash bash s.sh", map[string]string{

@@ -64,18 +64,19 @@ func (all TeamRunbooks) Command(s *site.Site, cluster *layout.Cluster, rb *runbo
 		args = placeholderValues(s, cluster, rb).FillAll(args)
 		handovers = handoversFor(s, cluster, rb)
 	}
-	command := words.Quote(path.Join(all.directoryOf(rb), rb.Name))
+	var command strings.Builder
+	command.WriteString(words.Quote(path.Join(all.directoryOf(rb), rb.Name)))
 	for _, arg := range bastion.Masked(args) {
-		command += " " + words.Quote(arg)
+		command.WriteString(" " + words.Quote(arg))
 	}
 
 	if rb.Options.On != "" {
-		command += " (copy it to " + rb.Options.On + ", and run it there)"
+		command.WriteString(" (copy it to " + rb.Options.On + ", and run it there)")
 	}
 	for _, h := range handovers {
-		command += noteOnCopying(h.file, rb)
+		command.WriteString(noteOnCopying(h.file, rb))
 	}
-	return command
+	return command.String()
 }
 
 // noteOnCopying tells the team to copy a backup that a drill would copy for the runbook, or returns "". The note has a condition,
