@@ -66,9 +66,9 @@ func (o *Operation) SentAt() time.Duration { return max(o.Call, o.Sent) }
 
 func (o Operation) String() string {
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("#%d %s by %s at %.3fs", o.ID, o.Kind, o.Client, o.Call.Seconds()))
+	fmt.Fprintf(&text, "#%d %s by %s at %.3fs", o.ID, o.Kind, o.Client, o.Call.Seconds())
 	if o.SentAt() >= o.Call+time.Millisecond {
-		text.WriteString(fmt.Sprintf(", sent at %.3fs", o.SentAt().Seconds()))
+		fmt.Fprintf(&text, ", sent at %.3fs", o.SentAt().Seconds())
 	}
 	if o.Read != nil {
 		text.WriteString(o.Read.String())
@@ -78,7 +78,7 @@ func (o Operation) String() string {
 		if e.Delete {
 			verb = "delete"
 		}
-		text.WriteString(fmt.Sprintf(", %s %s", verb, e.Key))
+		fmt.Fprintf(&text, ", %s %s", verb, e.Key)
 	}
 	if o.Outcome == Acked {
 		return text.String() + fmt.Sprintf(": acked at %.3fs, revision %d by member %x of cluster %x in term %d", o.Return.Seconds(), o.Revision, o.MemberID, o.ClusterID, o.Term)

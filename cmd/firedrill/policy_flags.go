@@ -231,7 +231,7 @@ func (pf planFlags) explain(err error) error {
 	for _, p := range problems {
 		text.WriteString("\n  ")
 		if p.Line > 0 {
-			text.WriteString(fmt.Sprintf("line %d: ", p.Line))
+			fmt.Fprintf(&text, "line %d: ", p.Line)
 		}
 		text.WriteString(pf.nameOfKey(p.Key) + ": " + p.Text)
 		if near := nearest.Names(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {

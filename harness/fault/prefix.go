@@ -25,7 +25,7 @@ func (DeletePrefix) String() string {
 func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
 	var puts strings.Builder
 	for key, value := range harness.AppKeys() {
-		puts.WriteString(fmt.Sprintf("put %s %q\n", key, value))
+		fmt.Fprintf(&puts, "put %s %q\n", key, value)
 	}
 	_, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
 		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts.String()+"\n\nEOF")

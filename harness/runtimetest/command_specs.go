@@ -87,7 +87,7 @@ func (b *bench) sideBySide(ctx SpecContext) {
 	const scripts = 20
 	var all strings.Builder
 	for i := range scripts {
-		all.WriteString(fmt.Sprintf(" %d", i))
+		fmt.Fprintf(&all, " %d", i)
 	}
 	answers := make(chan error, scripts)
 	for i := range scripts {

@@ -225,7 +225,7 @@ func (o *writer) learn(facts []harness.Fact) (string, error) {
 			return "", fmt.Errorf("extract the %s: %w", f.Name, err)
 		}
 		o.needs["learn"] = true
-		text.WriteString(fmt.Sprintf("%s=$(printf '%%s\\n' \"$said\" | learn %s %s)\n", name, script(f.Name), script(pattern)))
+		fmt.Fprintf(&text, "%s=$(printf '%%s\\n' \"$said\" | learn %s %s)\n", name, script(f.Name), script(pattern))
 	}
 	return text.String(), nil
 }

@@ -84,7 +84,7 @@ func given(sc harness.Scenario) string {
 			continue
 		}
 		if _, err := sc.WithMembers(n).Recover.Steps(harness.HostNames(1, n)); err != nil {
-			not.WriteString(fmt.Sprintf("; --members %d does not work: %v", n, err))
+			fmt.Fprintf(&not, "; --members %d does not work: %v", n, err)
 			continue
 		}
 		works = true

@@ -178,7 +178,7 @@ func (m markdownWriter) finding(f sections.Finding) string {
 		f.Check = codeSpan(f.Check)
 	}
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("- **%s** %s: %s\n", f.Word, f.Name(), m.text(f.Detail, longestSentence)))
+	fmt.Fprintf(&text, "- **%s** %s: %s\n", f.Word, f.Name(), m.text(f.Detail, longestSentence))
 	for _, op := range f.Offending {
 		text.WriteString("  - " + codeSpan(m.cut(op, longestSentence)) + "\n")
 	}

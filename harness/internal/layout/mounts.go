@@ -76,7 +76,7 @@ func (m Member) ResetDisksScript() string {
 	var script strings.Builder
 	script.WriteString("true")
 	for _, dir := range m.OwnDisks() {
-		script.WriteString(fmt.Sprintf(" && chown 0:0 %[1]s && chmod 755 %[1]s", words.Quote(dir)))
+		fmt.Fprintf(&script, " && chown 0:0 %[1]s && chmod 755 %[1]s", words.Quote(dir))
 	}
 	return script.String()
 }

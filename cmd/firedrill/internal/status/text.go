@@ -61,7 +61,7 @@ func (s *Status) answer() string {
 	}
 	word := map[harness.Verdict]string{harness.Held: "READY", harness.Violated: "NOT READY", harness.Inconclusive: "NOT PROVEN"}[s.Verdict]
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill")))
+	fmt.Fprintf(&text, "%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
 	if len(s.Obstacles) > 0 {
 		text.WriteString("; a runbook cannot run on your nodes")
 	}

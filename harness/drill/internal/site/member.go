@@ -95,7 +95,7 @@ func (s *Site) GiveToEtcd(ctx context.Context, h harness.Host, paths ...string) 
 		script.WriteString(" " + words.Quote(path))
 	}
 	for _, path := range paths { // that of a mount point stays with root
-		script.WriteString(fmt.Sprintf(" && { test ! -d %[1]s || chown 0:0 %[1]s; }", words.Quote(path+"/lost+found")))
+		fmt.Fprintf(&script, " && { test ! -d %[1]s || chown 0:0 %[1]s; }", words.Quote(path+"/lost+found"))
 	}
 	return supervisor.Run(ctx, h, script.String())
 }

@@ -129,7 +129,7 @@ func (c catalogue) conditions() string {
 	text.WriteString(fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
 		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly)))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
-		text.WriteString(fmt.Sprintf(" %s used the flags %s.", words.Count(flags[own], "drill"), code(own)))
+		fmt.Fprintf(&text, " %s used the flags %s.", words.Count(flags[own], "drill"), code(own))
 	}
 	return text.String()
 }

@@ -18,7 +18,7 @@ func (p *Provider) mountPointsOf(ctx context.Context, h harness.Host) ([]string,
 	}
 	var script strings.Builder
 	for _, dir := range wanted {
-		script.WriteString(fmt.Sprintf("if /usr/bin/mountpoint -q %[1]s; then echo %[1]s; fi\n", words.Quote(dir)))
+		fmt.Fprintf(&script, "if /usr/bin/mountpoint -q %[1]s; then echo %[1]s; fi\n", words.Quote(dir))
 	}
 	out, err := h.Run(ctx, script.String())
 	return strings.FieldsFunc(out.Stdout, func(c rune) bool { return c == '\n' }), err

@@ -31,7 +31,7 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 	edit.WriteString("sed -i")
 	for _, h := range hosts {
 		change := p.site.Hosts.Moved(h.Name())
-		edit.WriteString(fmt.Sprintf(" -e 's/^%s /%s /'", regexp.QuoteMeta(change.From), change.To))
+		fmt.Fprintf(&edit, " -e 's/^%s /%s /'", regexp.QuoteMeta(change.From), change.To)
 	}
 	if err := supervisor.Run(ctx, workstation, edit.String()+" /etc/hosts"); err != nil {
 		return err

@@ -227,9 +227,9 @@ func (r *runner) lastWords(ctx context.Context, m layout.Member, failedHere bool
 		return ""
 	}
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("\netcd on %s: %s", m.Host, state))
+	fmt.Fprintf(&text, "\netcd on %s: %s", m.Host, state)
 	for line := range strings.Lines(r.workstation.site.Provider.Journal(ctx, m.Host, journalLines)) {
-		text.WriteString(fmt.Sprintf("\njournal of %s: %s", m.Host, words.Clip(strings.TrimSpace(line), maxLogged)))
+		fmt.Fprintf(&text, "\njournal of %s: %s", m.Host, words.Clip(strings.TrimSpace(line), maxLogged))
 	}
 	return text.String()
 }
