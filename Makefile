@@ -10,9 +10,8 @@ COMPILE    ?= env GOGC=400 $(GO)
 GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 SHELLCHECK ?= shellcheck
-APIDIFF    ?= $(COMPILE) run golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 
-.PHONY: all build etcd kubernetes release publish bench lint shellcheck api format clean
+.PHONY: all build etcd kubernetes release publish bench lint shellcheck format clean
 
 all: build
 
@@ -57,7 +56,7 @@ include .ci/tables.mk
 # The files of firedrill init.
 EXAMPLE := cmd/firedrill/internal/planfile/example
 
-lint: api shellcheck
+lint: shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml $(EXAMPLE)/github.yml
 	$(GOLANGCI) run ./... ./fixtures/testdata/needs
 
@@ -71,42 +70,6 @@ shellcheck:
 	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh fixtures/engines/*.sh fixtures/internal/plainservers/*.sh
 	$(SHELLCHECK) --shell=sh fixtures/internal/plainservers/*/*.sh
 	.ci/shellcheck-starters.sh $(SHELLCHECK)
-
-# .ci/released names the commit of the newest release, which has the exported names of the older ones too.
-MODULE       := github.com/etcd-firedrill/firedrill
-RELEASED     := $(shell cat .ci/released)
-RELEASED_API := bin/released-$(RELEASED).api
-
-# The exported names of that commit, built from its source. A shallow clone fetches the commit first.
-$(RELEASED_API): Makefile
-	@git cat-file -e $(RELEASED) 2>/dev/null || \
-		{ [ "$$(git rev-parse --is-shallow-repository)" = true ] && git fetch --quiet --depth=1 origin $(RELEASED); } || { \
-		echo "make api needs the released commit $(RELEASED), which this directory does not have." >&2; \
-		echo "hint: run it in a Git clone with firedrill's history, such as after git fetch --unshallow" >&2; exit 1; }
-	@mkdir -p bin
-	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && \
-		git archive -o "$$source/source.tar" $(RELEASED) && \
-		(cd "$$source" && tar -xf source.tar && $(APIDIFF) -m -w released.api $(MODULE)) && \
-		mv "$$source/released.api" $@
-
-# Programs written against a released version must still compile. .ci/unreleased-api.txt lists the names added since.
-# bin/api.log gets the line that apidiff prints for each internal package.
-api: $(RELEASED_API)
-	$(APIDIFF) -m -w bin/today.api $(MODULE)
-	$(APIDIFF) -m $(RELEASED_API) bin/today.api >bin/api-changes.txt 2>bin/api.log || { cat bin/api.log >&2; exit 1; }
-	@if grep -q '^Incompatible changes' bin/api-changes.txt; then \
-		echo "These changes break programs that were written against a release:" >&2; \
-		sed '/^Compatible changes/,$$d' bin/api-changes.txt >&2; exit 1; \
-	fi
-	@sed -n 's/^- //p' bin/api-changes.txt | LC_ALL=C sort >bin/unreleased-api.txt
-	@if grep '^package .*: added$$' bin/unreleased-api.txt | grep -vxFf .ci/unreleased-api.txt >&2; then \
-		echo "apidiff does not list the names of a new package. Put the package below an internal directory." >&2; exit 1; \
-	fi
-	@if ! diff -u .ci/unreleased-api.txt bin/unreleased-api.txt >&2; then \
-		echo "The exported names differ from .ci/unreleased-api.txt. A released name can never be removed." >&2; \
-		echo "Export a new name only if users or stored files need it. Otherwise put it below an internal directory." >&2; \
-		echo "hint: to accept the difference, run cp bin/unreleased-api.txt .ci/ and say in the commit who needs each name" >&2; exit 1; \
-	fi
 
 format:
 	$(GOLANGCI) fmt

@@ -40,6 +40,6 @@
 //	reports/render     formats results as text, Markdown, HTML or JUnit
 //	fixtures/embedded  links etcd and its tools into your program
 //
-// The other packages implement the firedrill command. Their released names stay compatible. Import one of them only if a
-// package above requires one of its types.
+// The other packages implement the firedrill command. Only the names that the manual and its examples show are kept from one
+// release to the next, and `firedrill help changelog` has the upgrade step if one of them changes.
 package harness

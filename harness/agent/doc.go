@@ -1,5 +1,4 @@
 // Package agent implements the program that runs on each host of a drill, and its client.
-// This package is for firedrill's own use.
 //
 // On the host, Agent serves requests. A simulated kubelet (internal/kubelet) runs etcd from the manifest at
 // harness.ManifestPath, a built-in shell (internal/shell) runs scripts and commands, and the agent itself transfers files. The

@@ -1,5 +1,5 @@
 // Package bastion gives an operator's machine access to the hosts of a drill through a Unix socket. It serves the operator's
-// own runbooks, in any language, and the shells of a game day. This package is for firedrill's own use.
+// own runbooks, in any language, and the shells of a game day.
 //
 //	user's runbook (sh, python, …)
 //	  └─ firedrill host exec m1 -- CMD ──unix socket──▶ Server ──▶ Estate, the drill's

@@ -47,7 +47,7 @@ func NodesEtcdVersion(cluster string) (string, error) {
 	return Options{Cluster: cluster}.NodesEtcdVersion()
 }
 
-// NodesEtcdVersion is like the function of that name, and uses the cache of the options. It is for firedrill's own use.
+// NodesEtcdVersion is like the function of that name, and uses the cache of the options.
 func (o Options) NodesEtcdVersion() (string, error) {
 	c, err := layout.Variant{Cache: o.cache}.Load(o.Cluster, 0, nil)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() {

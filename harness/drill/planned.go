@@ -11,37 +11,37 @@ import (
 )
 
 // ReadChecksums returns the checksums of the runbook in Options.RunbookName, and of the files that are copied with it. The
-// plan's own file is left out. It is for firedrill's own use, and starts nothing.
+// plan's own file is left out. It starts nothing.
 func ReadChecksums(o Options, planFile string) (runbook.Checksums, error) {
 	omit := append([]string{o.Out}, withMatches(o.NotCopied)...)
 	return runbook.ReadChecksums(o.cache, o.RunbookName, o.Cluster, planFile, runbook.Options(o.Runbook), omit...)
 }
 
 // ValidateWithoutRunbook is like Validate, but does not read the runbook. So it is fast, and needs none of the runbook's
-// variables. It is for firedrill's own use.
+// variables.
 func ValidateWithoutRunbook(s harness.Scenario, o Options) error {
 	o.skipsRunbook = true
 	_, err := newDraftPlan(s, o)
 	return err
 }
 
-// ClusterChecksum returns a checksum of the cluster that a value of Options.Cluster names. It is for firedrill's own use.
+// ClusterChecksum returns a checksum of the cluster that a value of Options.Cluster names.
 func ClusterChecksum(cluster string) (string, error) { return layout.Checksum(cluster) }
 
-// ClusterChecksums is like ClusterChecksum, and also describes each file. It is for firedrill's own use.
+// ClusterChecksums is like ClusterChecksum, and also describes each file.
 func ClusterChecksums(o Options) (string, userdir.Sums, error) {
 	return layout.Checksums(o.cache, o.Cluster)
 }
 
-// IsImported reports whether the cluster is a copy of real nodes. It is for firedrill's own use.
+// IsImported reports whether the cluster is a copy of real nodes.
 func (c ClusterFacts) IsImported() bool {
 	return c.isDirectory() && clusterimport.IsImported(c.files)
 }
 
-// HasStarterJob reports whether `firedrill init` has written the cluster's backup job. It is for firedrill's own use.
+// HasStarterJob reports whether `firedrill init` has written the cluster's backup job.
 func (c ClusterFacts) HasStarterJob() bool { return c.files != nil && c.files.HasStarterJob() }
 
-// MemberNames returns the names of the user's etcd members, or nil for a built-in cluster. It is for firedrill's own use.
+// MemberNames returns the names of the user's etcd members, or nil for a built-in cluster.
 func (c ClusterFacts) MemberNames() (names []string) {
 	if !c.isDirectory() {
 		return nil
@@ -52,7 +52,7 @@ func (c ClusterFacts) MemberNames() (names []string) {
 	return names
 }
 
-// Obstacles returns the known facts about the nodes that stop a runbook. It is for firedrill's own use.
+// Obstacles returns the known facts about the nodes that stop a runbook.
 func (c ClusterFacts) Obstacles(files runbook.Compared) []string {
 	if !c.isDirectory() {
 		return nil

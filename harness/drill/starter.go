@@ -9,8 +9,8 @@ import (
 
 var errStarterWithoutCluster = errors.New("a starter runbook requires --cluster")
 
-// StarterRunbook returns the self-contained script for a disaster. It is for firedrill's own use. If no template fits, the error
-// matches errors.ErrUnsupported.
+// StarterRunbook returns the self-contained script for a disaster. If no template fits, the error matches
+// errors.ErrUnsupported.
 func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string) (starter.Runbook, error) {
 	if c.files == nil {
 		return starter.Runbook{}, errStarterWithoutCluster
@@ -18,7 +18,7 @@ func (c ClusterFacts) StarterRunbook(templates fs.FS, disaster string) (starter.
 	return starter.Generate(templates, c.files, disaster)
 }
 
-// Starters returns all starter runbooks of the cluster, with their library. It is for firedrill's own use.
+// Starters returns all starter runbooks of the cluster, with their library.
 func (c ClusterFacts) Starters(templates fs.FS) (*starter.Set, error) {
 	if c.files == nil {
 		return nil, errStarterWithoutCluster

@@ -20,7 +20,7 @@ const (
 var asHosts = strings.NewReplacer(runbook.VictimAddress, victimPlaceholder, runbook.VictimID, victimPlaceholder, runbook.SurvivorAddress, survivorPlaceholder)
 
 // WithVictims returns a copy in which these host names replace {victim} and {survivor}. Several victims are separated by commas
-// in On, and by spaces elsewhere. A drill does this itself if Options.Victims is set. It is for firedrill's own use.
+// in On, and by spaces elsewhere. A drill does this itself if Options.Victims is set.
 func (o RunbookOptions) WithVictims(victims []string, survivor string) (_ RunbookOptions, err error) {
 	expand := func(text, separator string) string {
 		if survivor == "" && strings.Contains(text, survivorPlaceholder) {

@@ -1,5 +1,4 @@
 // Package files provides atomic file replacement, checksummed append-only files, and safe tar archiving.
-// This package is for firedrill's own use.
 //
 // Replace replaces a file atomically. A Record keeps a checksum while it is written, so that the file can be verified before it
 // is trusted. Pack archives a directory as a tar stream. Unpack never writes outside the target directory, whether through an

@@ -1,7 +1,6 @@
 // Package gameday serves the two pages of a game day: the dashboard, which shows everybody what
 // monitoring would show, and the facilitator's page, which also shows the injected faults and
 // can inject more.
-// This package is for firedrill's own use.
 //
 //	team's browsers ─────▶ Server ──▶ Exercise, the drill's
 //	facilitator's browser ──▶

@@ -1,3 +1,3 @@
 // Package hardware describes the local machine and measures its load during a drill, because timings from an overloaded machine
-// are unreliable. Properties that the kernel does not report are omitted. This package is for firedrill's own use.
+// are unreliable. Properties that the kernel does not report are omitted.
 package hardware

@@ -1,5 +1,4 @@
 // Package lazyregexp compiles a regular expression at its first use.
-// This package is for firedrill's own use.
 //
 // The firedrill binary also serves as the agent, etcd and etcd's tools, so a drill starts it many times, and each process uses
 // few of its hundreds of patterns. Test binaries compile every pattern immediately, so any test that links a package detects an

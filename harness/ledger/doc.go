@@ -1,6 +1,5 @@
 // Package ledger stores a drill's operation log, which holds every client request and its response (ledger.bin), and the dump
 // of the keys that the cluster had at the end (final.bin).
-// This package is for firedrill's own use.
 //
 // Both files are written and read as streams, in the order that a check needs, so memory use does not grow with the number of
 // writes or keys. Both have checksums and an end marker. Reading a truncated or altered file returns an error with the position

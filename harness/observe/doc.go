@@ -1,6 +1,5 @@
 // Package observe queries the state of an etcd cluster: each member's status and data hash, the keys, the leases, and the
 // revision of a member that has lost quorum.
-// This package is for firedrill's own use.
 //
 // Each query uses a new client, so that the state of an old connection cannot affect the result. Each request has a timeout,
 // and the result of a failed query is recorded as unknown.

@@ -1,5 +1,4 @@
 // Package operator runs the operator's own programs, such as a runbook, on the local machine, and gives them a workspace.
-// This package is for firedrill's own use.
 //
 // The workspace, a Desk, is a private directory with tools (bin), certificates (pki), backups and a working directory. It is
 // inside the directory that harness/owner keeps for the drill, so `firedrill clean` removes it after a SIGKILL. A program

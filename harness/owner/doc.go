@@ -1,4 +1,4 @@
-// Package owner records which running process a drill belongs to. This package is for firedrill's own use.
+// Package owner records which running process a drill belongs to.
 //
 // Every drill has a directory, <base>/<drill>, with a lock file that the drill's process holds. The kernel releases the lock
 // when the process exits for any reason. So if a lock is free, everything with the drill's ID can be cleaned up: processes,

@@ -1,5 +1,5 @@
 // Package relay carries a command's standard streams and exit status over a single connection. Output arrives as it is printed,
-// and nothing is dropped. This package is for firedrill's own use.
+// and nothing is dropped.
 //
 // Serve runs the command, and Call is the client. The connection is a stream of an agent's session, or a Unix socket.
 // Authorization and the choice of command happen earlier on the same connection.

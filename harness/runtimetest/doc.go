@@ -1,5 +1,4 @@
 // Package runtimetest is the conformance suite that every runtime must pass. It tests the contract of harness.Host.
-// This package is for firedrill's own use.
 //
 // It is separate from the runtimes so that all of them are held to the same contract. It accesses hosts only through package
 // harness and etcd through harness/client, and imports no runtime.

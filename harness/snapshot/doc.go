@@ -1,5 +1,4 @@
 // Package snapshot finds the newest snapshot where people keep their backups, and fetches it.
-// This package is for firedrill's own use.
 //
 // A newer file that may be a backup is never passed over for an older one.
 //

@@ -1,5 +1,5 @@
 // Package store keeps backups in a directory or an S3 bucket. Put stores an object atomically together with its SHA-256, and
-// Get verifies that checksum. This package is for firedrill's own use.
+// Get verifies that checksum.
 //
 // Bucket gives read-only access to every object in a bucket that other tools write to.
 //

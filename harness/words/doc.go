@@ -1,5 +1,4 @@
 // Package words formats counts, durations, lists and shell words, so that they read alike in every output.
-// This package is for firedrill's own use.
 //
 // The package is importable because the harness, the reports and the command all use it. Its results are for people, and
 // their wording may change.

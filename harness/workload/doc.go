@@ -1,7 +1,6 @@
 // Package workload runs the test clients of a drill: writers that behave like Kubernetes, availability probes, a client with
 // default settings, leases, a long-lived watcher, and caches like those of Kubernetes components. The clients run throughout
 // the disaster. Their responses are recorded in the operation log, and the caches are compared with the cluster at the end.
-// This package is for firedrill's own use.
 //
 // Like real clients, they do not know what happens to the cluster. They are given endpoints (Announce), and told when to
 // use new keys (NextGeneration).

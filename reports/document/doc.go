@@ -1,5 +1,4 @@
 // Package document reads the results that firedrill stored or printed, of every kind.
-// This package is for firedrill's own use.
 //
 // # Which run closes a failure
 //

@@ -2,7 +2,6 @@
 // script that does what the steps do, as a first version for a team that has no runbook.
 // Each step names the place in the document that asks for it. Commands for hosts go through
 // `firedrill host …`. Addresses, the token and what earlier steps printed are variables.
-// This package is for firedrill's own use.
 //
 // It is separate from render because its output is run, not read. A test compares the script
 // with the steps, command by command.

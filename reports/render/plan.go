@@ -112,7 +112,7 @@ type PlannedDrill struct {
 	Twice bool `json:"twice,omitempty"`
 	// Title names the drill as its result will; "": the other fields name it.
 	Title string `json:"-"`
-	// Runbook is the name of the user's runbook, if any. It is for firedrill's own use.
+	// Runbook is the name of the user's runbook, if any.
 	Runbook string `json:"-"`
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // PlanOverview summarizes the dry runs of a plan's disasters: the facts that they share, a row for each, and each warning once.
-// There must be at least one, and each must have a drill. It is for firedrill's own use.
+// There must be at least one, and each must have a drill.
 func (s Style) PlanOverview(disasters []DrillsPlan) string {
 	table := sections.Section{Columns: []sections.Column{
 		{Name: "disaster", Kind: sections.HeadingCell}, {Name: "drills", Kind: sections.NumberCell}, {Name: "runbook", Kind: sections.TextCell},

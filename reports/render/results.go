@@ -203,10 +203,10 @@ type Record struct {
 	Exercises  []document.Document
 	Operator   string                // the operator of exercises whose report names none; may be ""
 	Procedures map[string]string     // the document that each scenario follows, by its name
-	Status     sections.RecordStatus // for firedrill's own use; without it, the record cannot judge completeness
+	Status     sections.RecordStatus // without it, the record cannot judge completeness
 }
 
-// RecordRow is a row of Record.Status. It is for firedrill's own use.
+// RecordRow is a row of Record.Status.
 type RecordRow = sections.RecordRow
 
 // RecordHTML writes a record of exercises as one HTML page for auditors, made to be printed.

@@ -1,6 +1,5 @@
 // Package statistics computes medians with confidence intervals, 95th percentiles, linear fits and two-sample significance
 // tests.
-// This package is for firedrill's own use.
 //
 // The samples are durations with an unknown distribution, so nothing assumes normality: quantiles are measured values, and
 // intervals and tests are rank-based. The algorithms come from gonum, montanaflynn/stats and Go's benchmark tools.

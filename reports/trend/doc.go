@@ -1,5 +1,4 @@
 // Package trend compares past reports, and uses statistical tests to determine whether restore times have changed.
-// This package is for firedrill's own use.
 //
 //	Source   one file with its runs
 //	Subject  what runs must have in common to be compared

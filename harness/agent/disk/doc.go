@@ -1,5 +1,5 @@
 // Package disk implements a FUSE file system for injecting disk faults. It is mounted over the directory that stores its files,
-// called the backing directory. This package is for firedrill's own use.
+// called the backing directory.
 //
 // Killing a process does not simulate a power failure, because its writes survive in the kernel's page cache. This file system
 // therefore keeps its own page cache, in a server process on the host. Powering the host off kills the server, and unsynced

@@ -1,5 +1,4 @@
 // Package encryption finds out whether values that a Kubernetes API server encrypted can be read again.
-// This package is for firedrill's own use.
 //
 // The keys are in the API server's EncryptionConfiguration and not in etcd, so they are not in a snapshot. A restored
 // cluster whose keys are lost has no Secrets. Formats and rules are those of k8s.io/apiserver 0.37, to which the paths

@@ -1,5 +1,4 @@
 // Package chart draws SVG charts for HTML reports: timelines, stacked bars, strip plots, and scatter plots with fitted lines.
-// This package is for firedrill's own use.
 //
 // It is separate from package render because it knows nothing about drills. Callers pass labels, semantic colours (Paint) and
 // numbers, which are milliseconds unless stated otherwise. Text is not measured.

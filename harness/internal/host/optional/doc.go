@@ -1,4 +1,3 @@
 // Package optional defines optional interfaces that firedrill's own types implement in addition to the public interfaces of
-// package harness, which cannot gain methods. Each implementation asserts them with `var _`, so that renaming a method causes a
-// compile error.
+// package harness. Each implementation asserts them with `var _`, so that renaming a method causes a compile error.
 package optional
