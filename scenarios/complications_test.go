@@ -139,7 +139,7 @@ func (n night) run(ctx SpecContext, rt place) reports.Report {
 	if rt.name == onRealHosts.name {
 		args = realDrill{scenario: n.scenario, cluster: "systemd", runbook: n.runbook, flags: n.flags, etcd34: n.etcd34}.arguments()
 	} else if n.runbook != "" {
-		args = append(args, "--runbook", filepath.Join(fixtures, "runbooks", n.runbook))
+		args = append(args, "--runbook", filepath.Join(fixtures, "runbooks", n.runbook), "--allow-unsafe-runbook")
 	}
 	return drillAsUser(ctx, append(args, "--complication", string(n.complication))...)
 }

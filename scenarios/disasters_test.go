@@ -82,6 +82,7 @@ func TestUnsupportedDrillsAreRefusedWithAReason(t *testing.T) {
 		if c.runbook {
 			s.Recover = recovery.Runbook{Path: realRunbook("do-nothing.sh")}
 		}
+		c.options.AllowUnsafeRunbook = true
 		err := drill.Validate(s, c.options)
 		if c.refusal == "" && err == nil {
 			continue

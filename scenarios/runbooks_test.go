@@ -30,7 +30,7 @@ func byRunbook(kind string, r runbooks.Runbook) drillCase {
 func drillBy(ctx SpecContext, rt place, scenario, runbook string) reports.Report {
 	GinkgoHelper()
 	rt.must(ctx) // or skip
-	return drillAsUser(ctx, scenario, "--runbook", runbook, "--runtime", rt.name)
+	return drillAsUser(ctx, scenario, "--runbook", runbook, "--allow-unsafe-runbook", "--runtime", rt.name)
 }
 
 func runbookCases() (cases []drillCase) {

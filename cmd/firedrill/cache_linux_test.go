@@ -91,23 +91,6 @@ func TestOtherCommandsReadTheClusterOnce(t *testing.T) {
 	}
 }
 
-func TestPlanningAnalyzesALocalRunbookOnce(t *testing.T) {
-	p := newPlanApp(t)
-	t.Chdir(t.TempDir())
-	script, err := filepath.Abs("restore.sh")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(script, []byte("#!/bin/sh\nfiredrill host stop m1\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
-
-	p.call("run member-lost --runbook restore.sh --victim each --runtime process --dry-run", exitHeld)
-	if got := p.cache.Count(script); got != 1 {
-		t.Errorf("got %d analyses, want 1", got)
-	}
-}
-
 func TestADrillReadsItsFilesWhenItStarts(t *testing.T) {
 	p := newPlanApp(t)
 	p.call("test quota-exceeded", exitHeld)

@@ -34,5 +34,5 @@ func TestADryRunWarnsOfAPasswordOfALocalRunbook(t *testing.T) {
 	if err := os.WriteFile("restore.sh", []byte("#!/bin/sh\nPASSWORD=root\nfiredrill host stop m1\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	p.call("run data-lost --runbook restore.sh --runtime process --dry-run", exitHeld, unmaskableWarning, "restore.sh")
+	p.call("run data-lost --runbook restore.sh --runtime process --allow-unsafe-runbook --dry-run", exitHeld, unmaskableWarning, "restore.sh")
 }

@@ -101,7 +101,7 @@ func (a *app) victimJobs(o *runOptions, sc harness.Scenario) (jobs []batch.Job, 
 		if j.Options.Runbook, err = aim.runbook.options(); err != nil {
 			return nil, err
 		}
-		if j.Scenario, err = aim.runbook.replaceProcedure(sc, j.Options, a.console.WarnOnce); err != nil {
+		if j.Scenario, err = aim.runbook.replaceProcedure(sc); err != nil {
 			return nil, err
 		}
 		j.Scenario = o.withRTO(j.Scenario)

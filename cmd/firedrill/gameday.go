@@ -60,9 +60,9 @@ func (a *app) gameDayCommand() *cobra.Command {
 			"after-action.html, and after-action.md, in the run directory.\n\n" +
 			"With --invite, players join from their own machines over ssh, and you start the game day on the facilitator's page. If a\n" +
 			"browser or an invited player is connected at the end, the dashboard shows the debrief until you close the game day.\n\n" +
-			"With --plan, the cluster, its etcd and the limits come from your plan. The team finds the plan's runbooks on its\n" +
-			"workstation, and the runbook for this disaster runs as the comparison. Without SCENARIO or --surprise, the disaster is\n" +
-			"chosen at random from firedrill.yaml.\n\n" +
+			"Next to a plan, or with --plan, the cluster, its etcd and the limits come from it. The team finds the plan's runbooks on its\n" +
+			"workstation, and the runbook for this disaster runs as the comparison. Without SCENARIO, one of the plan's\n" +
+			"disasters is chosen at random.\n\n" +
 			a.leftOut() + "\n\n" +
 			"The game day continues if this terminal closes. Ctrl-C and SIGTERM act like --stop, but skip the comparison.\n" +
 			"A second Ctrl-C tears the cluster down immediately, without a report. A paused game day resumes after 30 minutes.\n\n" +
@@ -107,7 +107,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 	}
 	f := flagGroup(c, "The exercise")
 	f.BoolVar(&o.surprise, "surprise", false, "choose the scenario at random, and show its name only at the end")
-	addPlanFlag(c, &o.planFile, "read the cluster, runbooks and limits from the plan in this `file` (default without SCENARIO or --surprise: firedrill.yaml)")
+	addPlanFlag(c, &o.planFile, "read the cluster, runbooks and limits from the plan in this `file` (default without --cluster: firedrill.yaml)")
 	o.victimFlag(c, "; --surprise picks them at random, unless you use a plan without \"victim: each\"")
 	o.replacementFlag(c, "the seed picks one of several")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "repeat the game day that had seed `n`, with the same disaster at the same moment (default: random)")

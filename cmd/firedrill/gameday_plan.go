@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -26,7 +27,9 @@ import (
 
 // readGameDayPlan reads the plan of a game day, if it uses one, and sets the flags that are the same for all disasters.
 func (a *app) readGameDayPlan(c *cobra.Command, o *gameDayOptions, args []string) error {
-	if !a.usesPlan(c, o.planFile, len(args) == 0 && !o.surprise) {
+	// Without a cluster, the team's commands would run on this machine.
+	isComplete := (len(args) > 0 || o.surprise) && a.sourceOf(c.Flags().Lookup("cluster")) == option.Typed
+	if !a.usesPlan(c, o.planFile, !isComplete) {
 		a.mentionUnusedPlan(o.planFile)
 		return nil
 	}
@@ -57,6 +60,11 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 		return team, documented, err
 	}
 	team.Options.Flags = append(team.Options.Flags, "--plan", words.Quote(o.plan.Path))
+
+	if documented.Scenario.Recover != nil && errors.Is(a.validate(documented.Scenario, documented.Options), drill.ErrUnsuited) {
+		// Most documented procedures do not run in system containers. The team then has no comparison.
+		documented.Scenario = documented.Scenario.Changed(func(sc *harness.Scenario) { sc.NeedsRecovery, sc.Recover = true, nil })
+	}
 
 	game := team.Options.GameDay
 	shared := documented.Options

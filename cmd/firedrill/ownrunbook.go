@@ -19,7 +19,6 @@ import (
 // ownRunbook is the user's runbook and its expected result.
 type ownRunbook struct {
 	path    string
-	unsafe  bool // run the runbook even if it acts outside the drill
 	members string
 	expect  check.Expectation
 
@@ -31,7 +30,6 @@ type ownRunbook struct {
 func (r *ownRunbook) flags(f *pflag.FlagSet) {
 	f.StringVar(&r.path, "runbook", "", "recover with this `file` instead of the documented procedure: a program or, with --cluster, "+
 		"also an Ansible playbook or a Markdown runbook")
-	f.BoolVar(&r.unsafe, "allow-unsafe-runbook", false, "run a runbook that seems to act on real servers or on this machine (ssh, systemctl) instead of calling firedrill")
 	r.expectations(f, "the runbook")
 }
 
@@ -96,20 +94,15 @@ func (r *ownRunbook) expects() bool {
 }
 
 // replaceProcedure replaces a scenario's procedure with the runbook, and applies the --expect-* flags.
-func (r *ownRunbook) replaceProcedure(sc harness.Scenario, o drill.Options, warn func(string)) (harness.Scenario, error) {
+func (r *ownRunbook) replaceProcedure(sc harness.Scenario) (harness.Scenario, error) {
 	if r.path == "" {
 		return sc, nil
 	}
 	path, err := filepath.Abs(r.path)
-	if err == nil {
-		sc = sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} })
-		o.Warn = warn
-		err = drill.GuardRunbook(sc, o, r.unsafe)
-	}
 	if err != nil {
 		return sc, option.Refuse(fmt.Errorf("--runbook: %w", err), "runbook")
 	}
-	return r.expected(sc)
+	return r.expected(sc.Changed(func(sc *harness.Scenario) { sc.Recover = recovery.Runbook{Path: path} }))
 }
 
 // expected applies the --expect-* flags to a scenario's required checks.

@@ -29,7 +29,7 @@ func addPlanFlag(c *cobra.Command, file *string, description string) {
 }
 
 // usesPlan reports whether a command reads the plan in a file. It does if --plan is typed, or if the file exists and the command
-// line is incomplete without it. So a plan never changes a command line that works alone.
+// line is incomplete without it.
 func (a *app) usesPlan(c *cobra.Command, file string, isIncomplete bool) bool {
 	if a.sourceOf(c.Flags().Lookup("plan")) == option.Typed {
 		return true

@@ -153,6 +153,15 @@ func TestADryRunReadsEachStarterRunbookToItsEnd(t *testing.T) {
 	}
 }
 
+func TestAGameDayNextToAPlanUsesItsCluster(t *testing.T) {
+	p := newPlanApp(t)
+	for _, line := range []string{"gameday quorum-lost", "gameday --surprise", "gameday etcd-partition-minority", "gameday etcd-snapshot-restore"} {
+		p.call(line, exitHeld)
+		p.same("the cluster of "+line, filepath.Base(p.jobs[0].Options.Cluster), "cluster")
+	}
+	p.call("gameday quorum-lost --runtime process", exitBroke, "--runtime process")
+}
+
 func TestCompleteCommandsIgnoreThePlan(t *testing.T) {
 	p := newPlanApp(t)
 	writeInput(t, planfile.Name, "not: [a plan")
@@ -161,7 +170,7 @@ func TestCompleteCommandsIgnoreThePlan(t *testing.T) {
 		p.call("rehearse sample-backup.db", exitHeld)
 		p.call("policy --dry-run "+runbookSweep, exitHeld)
 		p.call("policy --dry-run --interval 1h --sizes 1MiB --procedures etcd-snapshot-restore", exitHeld, "1 h in the drills")
-		p.call("gameday etcd-snapshot-restore --dry-run", exitHeld, "add --plan firedrill.yaml")
+		p.call("gameday quorum-lost --cluster systemd --dry-run", exitHeld, "add --plan firedrill.yaml")
 		p.call("chaos --dry-run", exitHeld, "add --plan firedrill.yaml")
 	}
 }
@@ -265,7 +274,7 @@ func TestReleasedDefaultsKeepTheirCommands(t *testing.T) {
 	t.Setenv("FIREDRILL_MAX_OUTAGE", "8s")
 	p.call("run etcd-snapshot-restore", exitHeld)
 	p.same("the RTO of run", rtoOf(p.jobs[0]), "8s")
-	p.call("gameday etcd-snapshot-restore", exitHeld)
+	p.call("gameday quorum-lost --cluster systemd", exitHeld)
 	p.same("the limits of a game day", []any{rtoOf(p.jobs[0]), p.jobs[0].Options.Strict}, "[0s false]")
 
 	for _, text := range []string{"runs: 7", "runs: 7\nvictim: m1\nkubernetes: true\nexpect-members: m1", "policy: {runs: 7}", "policy: {repeat: 7}"} {

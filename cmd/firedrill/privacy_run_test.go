@@ -102,7 +102,7 @@ func (r *markedRun) arguments(ending runEnding) []string {
 	case r.command == "policy":
 		return append(drill, "--interval=5s", "--repeat=1", "--rate=40", "--csv=results/runs.csv", "--verbose", "--runbook="+r.writeScript(ending))
 	case r.script != "":
-		return append(drill, "data-lost", "--rate=40", "--runbook="+r.writeScript(ending))
+		return append(drill, "data-lost", "--rate=40", "--allow-unsafe-runbook", "--runbook="+r.writeScript(ending))
 	case ending == endsViolated: // this procedure hands out revisions twice, which is a hazard
 		return append(drill, "etcd-snapshot-restore-no-bump", "--strict")
 	}

@@ -98,6 +98,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)
+	f.BoolVar(&o.drill.AllowUnsafeRunbook, "allow-unsafe-runbook", false, "let the runbook run without --cluster: on this machine, with your files, keys and network")
 	f.StringArrayVar(&o.drill.NotCopied, planfile.Exclude, nil, "exclude this `path` or pattern from the files copied with the runbook; "+
 		"a plan's backups are always excluded; a game day still gets the outage page that firedrill generated; may be repeated")
 	skipStepFlag(c, &o.skip)

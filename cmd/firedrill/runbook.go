@@ -26,7 +26,7 @@ const runbookExample = `  # Write a runbook for your servers; the output shows t
 
   # Write a documented procedure as a script for drills, and test it
   firedrill runbook new etcd-snapshot-restore restore.sh
-  firedrill run etcd-snapshot-restore --runbook ./restore.sh`
+  firedrill run etcd-snapshot-restore --runbook ./restore.sh --allow-unsafe-runbook`
 
 func (a *app) runbookCommand() *cobra.Command {
 	c := &cobra.Command{

@@ -18,19 +18,6 @@ func writeStarterForms(t *testing.T, p *planApp, settings string) {
 	}
 }
 
-func TestStartersAreRefusedOnThisMachine(t *testing.T) {
-	released := t.TempDir()
-	unzipTo(t, "testdata/released/8eb1ec5-results.zip", released)
-	p := newPlanApp(t)
-	writeStarterForms(t, p, "")
-	for _, script := range []string{
-		"single/restore.sh", "full/runbooks/restore.sh", "full/runbooks/rebuild.sh", "full/runbooks/replace-member.sh",
-		"full/runbooks/free-quota.sh", released + "/plan-starters/runbooks/restore.sh",
-	} {
-		p.call("run etcd-snapshot-restore --dry-run --runbook "+script, exitBroke, "refusing to run", "connects to real machines")
-	}
-}
-
 func TestDryRunReadsTheHooksOfAStarter(t *testing.T) {
 	p := newPlanApp(t)
 	writeStarterForms(t, p, "stop_clients() { on m1 etcdctl member lisst; }")

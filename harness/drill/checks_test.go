@@ -33,7 +33,7 @@ type variant struct {
 
 func emptyRunbook(t *testing.T) recovery.Runbook {
 	script := recovery.Runbook{Path: filepath.Join(t.TempDir(), "restore.sh")}
-	if err := os.WriteFile(script.Path, []byte("true\n"), 0o700); err != nil {
+	if err := os.WriteFile(script.Path, []byte("#!/bin/sh\ntrue\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return script
@@ -49,7 +49,7 @@ func variants(t *testing.T) []variant {
 		{"a policy", nil, Options{Promises: []harness.Check{check.LossWithinPolicy{Interval: 1}}}},
 		{"interrupted", nil, Options{Interrupt: harness.Interruption{Step: 1}}},
 		{"interrupted, strict", nil, Options{Interrupt: harness.Interruption{Step: 1}, Strict: true}},
-		{"a runbook", script, Options{}},
+		{"a runbook", script, Options{AllowUnsafeRunbook: true}},
 		{"a runbook on systemd", script, Options{Cluster: "systemd"}},
 		{"a runbook on kubeadm", script, Options{Cluster: "kubeadm"}},
 		{"a runbook on kubeadm, a full disk", script, Options{Cluster: "kubeadm", Complication: harness.HostDiskFull}},

@@ -109,7 +109,7 @@ func TestImpossibleInterruptionsAreRefused(t *testing.T) {
 		if s.Recover = c.steps; c.steps == nil {
 			s.Recover = nil
 		}
-		err := drill.Validate(s, drill.Options{Interrupt: c.at})
+		err := drill.Validate(s, drill.Options{Interrupt: c.at, AllowUnsafeRunbook: true})
 		if !errors.Is(err, drill.ErrUnsuited) {
 			t.Errorf("%s: got %v, want ErrUnsuited", c.at, err)
 			continue

@@ -69,6 +69,8 @@ type Options struct {
 	// requires the container runtime. If it is empty, the runtime's own hosts are used.
 	Cluster string
 	Runbook RunbookOptions // applies only with Cluster
+	// AllowUnsafeRunbook lets a runbook run without Cluster: on this machine, with the caller's files, keys and network.
+	AllowUnsafeRunbook bool
 	// RunbookName identifies the runbook in results, and is usually its path as the user typed it; "": the name of its file.
 	RunbookName string
 	// NotCopied are paths and patterns of files that stay on this machine, even if they are in a runbook's directory.
@@ -110,7 +112,7 @@ type Options struct {
 
 	Progress func(harness.Event) // called for each line of the timeline, one at a time
 	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
-	// warning goes to Progress. Warn also gets the warnings of GuardRunbook, which otherwise go to standard error.
+	// warning goes to Progress.
 	Warn func(text string)
 	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each host.
 	// When Hold returns, the resources that cannot outlive this process are released.
@@ -192,7 +194,7 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 // problems that would prevent a drill (layout.Obstacles).
 func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
-	for _, stage := range []func(Options) error{p.load, p.validate, p.adapt, p.applyDefaults, p.checkQuota} {
+	for _, stage := range []func(Options) error{p.load, p.checkLocalRunbooks, p.validate, p.adapt, p.applyDefaults, p.checkQuota} {
 		if err := stage(o); err != nil {
 			return plan{}, p.unsuited(s, o, p.withObstacles(err))
 		}

@@ -192,6 +192,7 @@ func (r rig) runOn(ctx context.Context, t *testing.T, rt harness.Runtime, s harn
 		}
 	}
 	o.Version = "test"
+	o.AllowUnsafeRunbook = true
 	report, err := drill.Run(ctx, rt, s, o)
 	if left := r.left(t); len(left) > 0 {
 		t.Errorf("left behind: %s", strings.Join(left, "\n"))

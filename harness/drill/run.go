@@ -71,15 +71,12 @@ type drill struct {
 // It stops everything that it started, even after a panic. The evidence is in Report.Directory. With Options.Twice, Run returns
 // the report of the last drill that ran. To save CPU time, it lets the timers of this process fire up to 1 ms late.
 //
-// Without Options.Cluster, a runbook runs on this machine. Call GuardRunbook first, or use package drilltest.
+// Without Options.Cluster, a runbook would run on this machine, and is refused unless Options.AllowUnsafeRunbook is set.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
 	o.cache = new(InputCache) // the files may have changed since the drill was planned
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err
-	}
-	for _, r := range localRunbooks(s, o) {
-		r.warn(o.Warn)
 	}
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err

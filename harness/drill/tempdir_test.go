@@ -15,7 +15,7 @@ func TestLongTempDirIsRefusedForARunbook(t *testing.T) {
 	if err := drill.Validate(documented, drill.Options{}); err != nil {
 		t.Error(err)
 	}
-	if err := drill.Validate(byRunbook, drill.Options{}); err == nil || !strings.Contains(err.Error(), "\nhint: set TMPDIR to a directory with a shorter path") {
+	if err := drill.Validate(byRunbook, drill.Options{AllowUnsafeRunbook: true}); err == nil || !strings.Contains(err.Error(), "\nhint: set TMPDIR to a directory with a shorter path") {
 		t.Error(err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 )
 
 func TestAPlanExpandsTheNamesOfItsVictims(t *testing.T) {
-	s := quorumLostWith(t, "true")
+	s := quorumLostByRunbook(t)
 	args := []string{"{victim}", "{survivor}"}
 	for _, c := range []struct {
 		victims []string

@@ -41,7 +41,7 @@
 //
 // # A runbook on this machine
 //
-// If firedrill is root and may create namespaces, the read-only mounts apply even with --allow-unsafe-runbook. However, the
+// If firedrill is root and may create namespaces, the read-only mounts apply. However, the
 // runbook can create these directories if they do not exist, and before Linux 5.12, mounts under them stay writable. firedrill
 // removes variables that point to a directory above the evidence, such as `CI_PROJECT_DIR`. It keeps `HOME` and `TMPDIR`.
 package operator

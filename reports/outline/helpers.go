@@ -16,7 +16,7 @@ func (o *writer) head() string {
 		b.WriteString("#\n" + comment("based on "+sc.Source.String()))
 	}
 	b.WriteString("#\n" + comment("Written by firedrill from the scenario's own steps, for a cluster of "+strings.Join(o.born, ", ")+
-		". Adapt it, then test it:") + "#\n#     firedrill run " + sc.Name + " --runbook ./FILE\n")
+		". Adapt it, then test it:") + "#\n#     firedrill run " + sc.Name + " --runbook ./FILE --allow-unsafe-runbook\n")
 	b.WriteString(listed("Substitutes for the source document's dependencies:", sc.StandIns))
 	b.WriteString(listed("Parts of the source document that this script omits:", sc.LeftOut))
 	if o.needs["refuse"] {

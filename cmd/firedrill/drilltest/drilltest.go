@@ -57,9 +57,8 @@ func Scenario(t T, name, runbook string) harness.Scenario {
 	return all[at].Changed(func(s *harness.Scenario) { s.Recover = recovery.Runbook{Path: path} })
 }
 
-// Run runs a drill, and removes its hosts. Unless the drill passes, Run fails the test with the verdict and its cause. It refuses
-// a runbook that drill.GuardRunbook refuses. Unless Options.Warn is set, it also refuses one that only causes a warning there,
-// because go test hides the output of a test that passes.
+// Run runs a drill, and removes its hosts. Unless the drill passes, Run fails the test with the verdict and its cause. A runbook
+// requires Options.Cluster, or Options.AllowUnsafeRunbook to run on this machine.
 //
 // If Options.Seed is 0, the seed is random. If Options.Out is empty, the evidence is in a temporary directory, which remains only
 // if the test fails.
@@ -67,9 +66,6 @@ func Run(ctx context.Context, t T, s harness.Scenario, o drill.Options) reports.
 	t.Helper()
 	if err := validate(s, o); err != nil {
 		t.Fatalf("%s", harness.Printable(err.Error()))
-	}
-	if o.Warn == nil {
-		o.Warn = func(text string) { t.Logf("warning: %s", harness.Printable(text)) }
 	}
 	if o.Out == "" {
 		o.Out = evidenceDir(t)
@@ -98,37 +94,12 @@ func validate(s harness.Scenario, o drill.Options) error {
 	if !calledMain {
 		return hint.Add(errors.New("the test binary cannot run on the drill's hosts"), "add: func TestMain(m *testing.M) { drilltest.Main(m) }")
 	}
-	if err := guard(s, o); err != nil {
-		return err
-	}
 	if len(o.Victims) == 0 {
 		if expanded, err := o.Runbook.WithVictims(nil, ""); err != nil || !reflect.DeepEqual(expanded, o.Runbook) {
 			return hint.Add(errors.New("the runbook would receive the literal text {victim} or {survivor}"), "set Options.Victims")
 		}
 	}
 	return drill.Validate(s, o)
-}
-
-// guard returns an error for a runbook that must not run on this machine.
-func guard(s harness.Scenario, o drill.Options) error {
-	acceptsWarnings := o.Warn != nil // drill.Run gives them again
-	var warnings error
-	o.Warn = func(text string) { warnings = errors.Join(warnings, errors.New(text)) }
-
-	if err := drill.GuardRunbook(s, o, true); err != nil { // the runbook cannot run here at all
-		return err
-	}
-	if warnings == nil {
-		return nil
-	}
-	refusal := hint.Add(fmt.Errorf("refusing to run the runbook: %w", warnings), "set Options.Cluster to run it unchanged in isolated containers")
-	if drill.GuardRunbook(s, o, false) != nil {
-		return refusal
-	}
-	if !acceptsWarnings {
-		return hint.Add(refusal, "if it is safe on this machine, set Options.Warn to accept this warning")
-	}
-	return nil
 }
 
 // evidenceDir returns a new directory, which is removed after a test that passes.

@@ -46,17 +46,11 @@ func writeScript(t *testing.T, name, commands string) string {
 	return path
 }
 
-func TestRunRefusesARunbookForRealServers(t *testing.T) {
+func TestRunRefusesARunbookOnThisMachine(t *testing.T) {
 	g := NewWithT(t)
-	mock := writeScript(t, "ssh", `touch "$0.called"`)
-	for commands, o := range map[string]drill.Options{
-		mock + " no-host true":                         {Warn: func(string) {}},
-		mock + " no-host true\nfiredrill host stop m1": {},
-	} {
-		s := drilltest.Scenario(t, "data-lost", writeScript(t, "restore.sh", commands))
-		g.Expect(failureOf(t, s, o)).To(MatchRegexp(`(?s)^refusing to run .*restore.sh, line 2.*Options.Cluster`))
-	}
-	g.Expect(mock + ".called").NotTo(BeAnExistingFile())
+	script := writeScript(t, "restore.sh", `touch "$0.called"`)
+	g.Expect(failureOf(t, drilltest.Scenario(t, "data-lost", script), drill.Options{})).To(MatchRegexp(`(?s)would run on this machine.*AllowUnsafeRunbook`))
+	g.Expect(script + ".called").NotTo(BeAnExistingFile())
 }
 
 func TestRunRefusesAPlaceholderWithoutVictims(t *testing.T) {
@@ -84,7 +78,7 @@ func TestAFailedDrillPrintsItsVerdictAndCause(t *testing.T) {
 	needs.Declare(t, needs.Hosts)
 	t.Setenv("FIREDRILL_RUNTIME", "process")
 	s := drilltest.Scenario(t, "data-lost", writeScript(t, "restore.sh", "firedrill host exec m1 -- echo answer | tr a-z A-Z\nexit 7"))
-	failure := failureOf(t, s, drill.Options{Members: 1, Rate: 40, Patience: time.Second})
+	failure := failureOf(t, s, drill.Options{Members: 1, Rate: 40, Patience: time.Second, AllowUnsafeRunbook: true})
 	for _, want := range []string{"VIOLATED data-lost", "status 7", "ANSWER", "evidence"} {
 		NewWithT(t).Expect(strings.Join(strings.Fields(failure), " ")).To(ContainSubstring(want))
 	}

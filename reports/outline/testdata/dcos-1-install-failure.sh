@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run dcos-1-install-failure --runbook ./FILE
+#     firedrill run dcos-1-install-failure --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - installing and uninstalling the package: replaced by writing static Pod manifests and deleting

@@ -6,7 +6,7 @@
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
-#     firedrill run dcos-2-scale-up-crash --runbook ./FILE
+#     firedrill run dcos-2-scale-up-crash --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - dcos beta-kubernetes backup and restore, which store etcd's keys in Ark archives: replaced by

@@ -5,7 +5,7 @@
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
-#     firedrill run dcos-3-task-crash --runbook ./FILE
+#     firedrill run dcos-3-task-crash --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the DC/OS agent that restarts the task: replaced by firedrill's host agent, which restarts etcd

@@ -6,7 +6,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run dcos-4-pod-replace --runbook ./FILE
+#     firedrill run dcos-4-pod-replace --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - dcos beta-kubernetes pod replace, which cleans up and relaunches a task: replaced by the steps

@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-member-corrupt --runbook ./FILE
+#     firedrill run etcd-member-corrupt --runbook ./FILE --allow-unsafe-runbook
 #
 # Parts of the source document that this script omits:
 # - disarming the CORRUPT alarm: etcd raises it only if a periodic check is enabled

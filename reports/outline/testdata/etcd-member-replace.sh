@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-member-replace --runbook ./FILE
+#     firedrill run etcd-member-replace --runbook ./FILE --allow-unsafe-runbook
 #
 # Exit status 77: the procedure does not apply, and nothing was changed.
 #

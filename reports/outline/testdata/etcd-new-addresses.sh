@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-new-addresses --runbook ./FILE
+#     firedrill run etcd-new-addresses --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the CA that issues certificates for the new addresses: replaced by a CA key bundle stored with

@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-power-cut --runbook ./FILE
+#     firedrill run etcd-power-cut --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - a disk that corrupts synced data in a power failure: simulated by flipping a bit on a follower

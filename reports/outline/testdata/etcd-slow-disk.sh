@@ -6,7 +6,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-slow-disk --runbook ./FILE
+#     firedrill run etcd-slow-disk --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - installing a faster or dedicated disk: replaced by firedrill host heal

@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-snapshot-restore-api-servers-stopped --runbook ./FILE
+#     firedrill run etcd-snapshot-restore-api-servers-stopped --runbook ./FILE --allow-unsafe-runbook
 #
 # Parts of the source document that this script omits:
 # - restarting the kubelets, which Kubernetes also recommends: the drill's nodes keep their caches

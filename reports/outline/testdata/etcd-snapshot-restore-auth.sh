@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-snapshot-restore-auth --runbook ./FILE
+#     firedrill run etcd-snapshot-restore-auth --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the Raft log of a long-running cluster: simulated by 6,400 no-op entries before the first client

@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-snapshot-restore-controllers-stopped --runbook ./FILE
+#     firedrill run etcd-snapshot-restore-controllers-stopped --runbook ./FILE --allow-unsafe-runbook
 #
 # shellcheck disable=SC2016,SC2154 # quoted text is expanded on the hosts; firedrill sets the addresses
 set -eu

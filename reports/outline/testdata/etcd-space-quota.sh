@@ -6,7 +6,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-space-quota --runbook ./FILE
+#     firedrill run etcd-space-quota --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the final test write: replaced by etcdctl endpoint health and the clients' own writes

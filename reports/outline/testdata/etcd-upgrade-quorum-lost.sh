@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run etcd-upgrade-quorum-lost --runbook ./FILE
+#     firedrill run etcd-upgrade-quorum-lost --runbook ./FILE --allow-unsafe-runbook
 #
 # Parts of the source document that this script omits:
 # - step 2, the pre-upgrade snapshot for rollback: the newest backup is restored instead, so fewer

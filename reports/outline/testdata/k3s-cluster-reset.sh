@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run k3s-cluster-reset --runbook ./FILE
+#     firedrill run k3s-cluster-reset --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the etcd embedded in k3s, and systemctl: replaced by a standalone etcd with default timings, and

@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run kubeadm-certificates-expired --runbook ./FILE
+#     firedrill run kubeadm-certificates-expired --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - waiting a year for expiry: replaced by issuing certificates that have already expired

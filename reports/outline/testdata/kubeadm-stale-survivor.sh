@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run kubeadm-stale-survivor --runbook ./FILE
+#     firedrill run kubeadm-stale-survivor --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the document's etcdctl v2 flags (--ca-file, --cert-file, --key-file): replaced by the v3 flags

@@ -6,7 +6,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run openshift-disk-full --runbook ./FILE
+#     firedrill run openshift-disk-full --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - oc debug, df and du: replaced by creating a test file and running ls on the host

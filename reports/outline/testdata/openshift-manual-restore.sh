@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run openshift-manual-restore --runbook ./FILE
+#     firedrill run openshift-manual-restore --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the incident report: replaced by the deleted prefix and the time of deletion in

@@ -8,7 +8,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run openshift-quorum-restore --runbook ./FILE
+#     firedrill run openshift-quorum-restore --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - the etcd Operator and the Machine API: replaced by etcdctl, manifests, and new hosts with the

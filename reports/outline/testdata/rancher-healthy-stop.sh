@@ -7,7 +7,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run rancher-healthy-stop --runbook ./FILE
+#     firedrill run rancher-healthy-stop --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - etcdctl cluster-health (etcd v2 API): replaced by a linearizable read through the survivor

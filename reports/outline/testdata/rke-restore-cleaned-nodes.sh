@@ -8,7 +8,7 @@
 # Written by firedrill from the scenario's own steps, for a cluster of m1, m2, m3. Adapt it, then
 # test it:
 #
-#     firedrill run rke-restore-cleaned-nodes --runbook ./FILE
+#     firedrill run rke-restore-cleaned-nodes --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - s3cmd and the nodes' access to S3: replaced by copying the files through the operator's session

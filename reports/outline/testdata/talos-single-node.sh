@@ -5,7 +5,7 @@
 #
 # Written by firedrill from the scenario's own steps, for a cluster of m1. Adapt it, then test it:
 #
-#     firedrill run talos-single-node --runbook ./FILE
+#     firedrill run talos-single-node --runbook ./FILE --allow-unsafe-runbook
 #
 # Substitutes for the source document's dependencies:
 # - talosctl: replaced by the commands that it runs on a node

@@ -186,22 +186,6 @@ func (s *Shell) Exhausted() bool { return s.statements > maxStatements }
 // background, under timeout, or into a pipe.
 func (s *Shell) Bounded() bool { return s.bounded }
 
-// Place returns the file and line of the current command, or nil outside a script. It picks the innermost caller whose line
-// mentions the program, because `retry ssh m1` is more informative than the `"$@"` inside retry.
-func (s *Shell) Place(program string) (file *Script, line int) {
-	if len(s.callers) == 0 {
-		return nil, 0
-	}
-	at := s.callers[len(s.callers)-1]
-	for _, c := range slices.Backward(s.callers) {
-		if strings.Contains(c.script.Line(int(c.node.Pos().Line())), program) {
-			at = c
-			break
-		}
-	}
-	return at.script, int(at.node.Pos().Line())
-}
-
 // Line returns a line by its number, which counts from 1.
 func (f *Script) Line(number int) string {
 	for line := range strings.SplitSeq(f.Text, "\n") {
