@@ -33,6 +33,7 @@ func main() {
 // firedrill runs the command line and returns its exit code.
 func firedrill(args []string) int {
 	cobra.EnableCommandSorting = false // the help lists the most used commands first
+	runtimes.PreferDisk()
 	signals, stop := console.CatchInterrupts(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
