@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
@@ -69,6 +70,10 @@ func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images real
 	case of.Dockerd != nil:
 		return images, hint.Add(errors.New("the hosts cannot run Docker, because "+images.whyConfined),
 			"Docker on a host requires a user namespace; run `firedrill doctor` to check this machine")
+	case !r.opt.NoUserNamespace && slices.ContainsFunc(of.Members, func(m layout.Member) bool { return len(m.Sandboxing) > 0 }):
+		// A runbook that writes where the unit forbids it would pass.
+		return images, hint.Add(errors.New("the hosts cannot enforce the sandbox of etcd's unit, because "+images.whyConfined),
+			"run `firedrill doctor` to check this machine, or pass --no-user-namespace to drill without that sandbox")
 	}
 	return images, nil
 }

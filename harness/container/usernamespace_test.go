@@ -92,4 +92,9 @@ func TestRealHostsWithAVolumeAreConfined(t *testing.T) {
 	it := newImageTest(t, Options{})
 	images := it.images(it.cluster(map[string]string{"Dockerfile": extendsHost + "VOLUME /var/lib/etcd\n"}))
 	it.Expect(images.whyConfined).To(ContainSubstring("VOLUME"))
+
+	sandboxed := it.cluster(map[string]string{"Dockerfile": extendsHost + "VOLUME /var/lib/etcd\n"})
+	sandboxed.Members[0].Sandboxing = []string{"etcd.service:9: ProtectSystem=strict"}
+	_, err := it.runtime.imagesOf(t.Context(), sandboxed)
+	it.Expect(err).To(MatchError(ContainSubstring("cannot enforce the sandbox")))
 }
