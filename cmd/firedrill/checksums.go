@@ -201,12 +201,6 @@ func (r planRun) checksumsOf(keys []string, valuesOf func(option.Option) []strin
 	}
 
 	checksums[status.ArgumentsKey] = checksumOf(arguments)
-	namesHost := func(line string) bool {
-		return strings.Contains(line, victimPlaceholder) || strings.Contains(line, survivorPlaceholder)
-	}
-	if r.value("victim") == "" && slices.ContainsFunc(arguments, namesHost) {
-		checksums[status.HostNamesKey] = checksumOf(nil)
-	}
 	return checksums
 }
 

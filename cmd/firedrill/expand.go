@@ -47,7 +47,6 @@ var errKeepsSeveral = option.Refuse(errors.New("--keep requires a single drill")
 func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]batch.Job, error) {
 	var round []batch.Job
 	for i, r := range requests {
-		r.options.warnOfPlaceholders(a.console.Say)
 		jobs, err := a.victimJobs(r.options, r.scenario)
 		if err == nil && e.complicationsAddDrills {
 			jobs, err = a.addComplicationJobs(ctx, r, jobs)

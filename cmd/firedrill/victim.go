@@ -21,7 +21,7 @@ const (
 	allVictims = "all"  // every host at once; see drill.Options.Victims
 )
 
-// The placeholders that --victim fills in.
+// The placeholders for the hosts of a disaster.
 const (
 	victimPlaceholder   = "{victim}"
 	survivorPlaceholder = "{survivor}"
@@ -76,13 +76,14 @@ func (o *drillFlags) aims(sc harness.Scenario) (aims []aim, err error) {
 	return aims, nil
 }
 
-// aimsByVictims returns one aim for each choice of victims that --victim asks for. Without that flag it returns the flags as they are.
+// aimsByVictims returns one aim for each choice of victims that --victim asks for. Without that flag, the disaster chooses.
 func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) {
 	names := o.victimNames()
 	options := o.drill
 	switch {
-	case o.victims == nil:
+	case o.victims == nil && !o.runbook.namesVictims():
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil
+	case o.victims == nil:
 	case len(names) == 0:
 		return nil, option.Refuse(hint.Add(errors.New("--victim contains no host name"), "pass %s, or a host such as m1", eachVictim), "victim")
 	case !o.variesVictims():
@@ -93,6 +94,9 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		options.EachVictim = true
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, options)
+	if o.victims == nil && err == nil {
+		choices = []harness.Victims{sc.WithMembers(len(hostnames)).Victims}
+	}
 	for _, v := range choices {
 		options.Victims = nil
 		for _, host := range v.Hosts {
@@ -104,6 +108,9 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		}
 		if slices.Contains(names, allVictims) && len(v.Hosts) == len(hostnames) {
 			options.Victims = names // the name of a single member would select its ordinary loss
+		}
+		if o.victims == nil {
+			options.Victims = nil // the drill keeps its name
 		}
 		aims = append(aims, aim{drill: options, runbook: runbook})
 	}
@@ -132,17 +139,9 @@ func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor stri
 	return filled, err
 }
 
-// listsWithPlaceholders returns the values of the repeated flags in which --victim fills in the placeholders.
-func (r *ownRunbook) listsWithPlaceholders() []*[]string {
-	return []*[]string{&r.run.Args, &r.run.Input, &r.run.Env, &r.set, &r.expect.Settings}
-}
-
-// warnOfPlaceholders warns of each placeholder that the runbook gets as text, because --victim is not given.
-func (o *drillFlags) warnOfPlaceholders(warn func(string, ...any)) {
-	for _, placeholder := range []string{victimPlaceholder, survivorPlaceholder} {
-		has := func(list *[]string) bool { return strings.Contains(strings.Join(*list, " "), placeholder) }
-		if o.victims == nil && slices.ContainsFunc(o.runbook.listsWithPlaceholders(), has) {
-			warn("warning: the runbook receives the literal text %s; pass --victim to expand it to a host name", placeholder)
-		}
-	}
+// namesVictims reports whether one of the runbook's flags has a placeholder that filledIn expands.
+func (r *ownRunbook) namesVictims() bool {
+	single := []string{r.run.On, r.run.Workdir, r.members, r.expect.Loss}
+	text := strings.Join(slices.Concat(r.run.Args, r.run.Input, r.run.Env, r.set, r.expect.Settings, single), " ")
+	return strings.Contains(text, victimPlaceholder) || strings.Contains(text, survivorPlaceholder)
 }

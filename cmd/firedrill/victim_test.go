@@ -52,13 +52,13 @@ func TestADrillThatBreaksNamesItsVictim(t *testing.T) {
 	}
 }
 
-func TestPlaceholdersStayTextWithoutVictim(t *testing.T) {
-	s, code := withDisasters(t, "run member-lost"+onSample+"--arg {victim}")
-	if code != exitHeld || len(s.options) != 1 || s.options[0].Runbook.Args[0] != "{victim}" || s.options[0].Victims != nil {
-		t.Errorf("got exit %d and %+v, want one drill with the argument as it was typed", code, s.options)
+func TestPlaceholdersNameTheUsualVictim(t *testing.T) {
+	s, code := withDisasters(t, "run member-lost"+onSample+"--arg {victim} --arg {survivor}")
+	if code != exitHeld || len(s.options) != 1 || s.options[0].Victims != nil {
+		t.Fatalf("got exit %d and %+v, want one drill without chosen victims\n%s", code, s.options, &s.stderr)
 	}
-	if want := "warning: the runbook receives the literal text {victim}"; !strings.Contains(s.stderr.String(), want) {
-		t.Errorf("got %s, want %q", &s.stderr, want)
+	if got, want := strings.Join(s.options[0].Runbook.Args, " "), "db-3 db-1"; got != want {
+		t.Errorf("got the arguments %q, want %q", got, want)
 	}
 }
 

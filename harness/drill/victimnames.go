@@ -20,7 +20,7 @@ const (
 var asHosts = strings.NewReplacer(runbook.VictimAddress, victimPlaceholder, runbook.VictimID, victimPlaceholder, runbook.SurvivorAddress, survivorPlaceholder)
 
 // WithVictims returns a copy in which these host names replace {victim} and {survivor}. Several victims are separated by commas
-// in On, and by spaces elsewhere. A drill does this itself if Options.Victims is set.
+// in On, and by spaces elsewhere. A drill of a disaster does this itself.
 func (o RunbookOptions) WithVictims(victims []string, survivor string) (_ RunbookOptions, err error) {
 	expand := func(text, separator string) string {
 		if survivor == "" && strings.Contains(text, survivorPlaceholder) {
@@ -47,9 +47,9 @@ func (o RunbookOptions) WithVictims(victims []string, survivor string) (_ Runboo
 	return o, err
 }
 
-// withVictimNames returns the runbook's options for the hosts that Options.Victims has selected.
+// withVictimNames returns the runbook's options for the hosts that the disaster affects.
 func (p *plan) withVictimNames(o Options) (RunbookOptions, error) {
-	if len(o.Victims) == 0 {
+	if !hasVictims(p.scenario) {
 		return o.Runbook, nil
 	}
 	hostnames := hostnamesOf(p.scenario, p.layout)

@@ -18,7 +18,6 @@ const (
 	UsedFilesKey   = "used files"
 	ClusterKey     = "cluster"
 	ArgumentsKey   = "arguments"
-	HostNamesKey   = "placeholders" // present if {victim} or {survivor} stays literal text
 )
 
 // EmptyDir takes the place of the checksum of an empty directory of the cluster. Git drops such a directory, so a run without it
