@@ -116,7 +116,7 @@ func TestCommandsShareThePlansObjectives(t *testing.T) {
 
 	p.call("rehearse --markdown out/r.md", exitHeld)
 	r := p.rehearsal
-	p.same("the backup, its limits and strict", []any{r.Snapshot, r.RTO, r.MaxAge, r.Strict}, "[sample-backup.db 5m0s 25h0m0s false]")
+	p.same("the backup, its limits and strict", []any{r.Snapshot, r.RTO, r.MaxAge, r.SkipUnidentified}, "[sample-backup.db 5m0s 25h0m0s false]")
 	p.same("the nodes' etcd", p.hosts.Etcd.Version, embedded.Version)
 	expectTexts(t, fileText(t, "out/r.md"), "HELD")
 }

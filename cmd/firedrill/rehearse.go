@@ -41,6 +41,7 @@ type rehearseOptions struct {
 	pick        string // newest or random
 	maxUnpacked string
 	encryption  paths // the values of --encryption-config
+	strict      bool
 	dryRun      bool
 	report      outfile.File
 	junit       outfile.File
@@ -123,7 +124,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f := flagGroup(c, "The snapshot")
 	addPlanFlag(c, &o.plan, "read the backup location, etcd settings and limits from the plan in this `file` (default without SNAPSHOT: firedrill.yaml)")
 	f.StringVar(&o.pick, "pick", "newest", "`which` of several snapshots to restore: newest or random")
-	f.BoolVar(&o.options.Strict, "strict", false, "report inconclusive if a newer file was skipped because it could not be identified")
+	f.BoolVar(&o.strict, "strict", true, "report inconclusive if a newer file was skipped because it could not be identified")
 	config.MarkTypedOnly(f.Lookup("strict")) // FIREDRILL_STRICT and the file's key are for drills, and must not change a rehearsal's verdict
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
@@ -215,6 +216,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if o.options.As, err = o.login(); err != nil {
 		return err
 	}
+	o.options.SkipUnidentified = !o.strict
 	o.options.Random = o.pick == "random"
 	if !o.options.Random && o.pick != "newest" {
 		return fmt.Errorf("--pick must be newest or random, got %s", o.pick)

@@ -49,7 +49,7 @@ func (r *rehearsal) choicePromises(promise promiseFunc) {
 	if r.seen.choice.copyOf != "" {
 		promise("not-a-copy", "The snapshot does not belong to a copy of the cluster.", unread, r.notACopy)
 	}
-	if r.o.Strict {
+	if len(r.seen.choice.unidentified) > 0 && !r.o.SkipUnidentified {
 		promise("newer-files-identified", "Every skipped file that is newer than the newest backup is known not to be a backup.", unread, r.newerFilesIdentified)
 	}
 	if r.report.Source.Deltas > 0 {
@@ -78,9 +78,6 @@ func (r *rehearsal) notACopy() harness.Result {
 
 func (r *rehearsal) newerFilesIdentified() harness.Result {
 	files := r.seen.choice.unidentified
-	if len(files) == 0 {
-		return result(harness.Held, "no unidentified file is newer than the newest backup")
-	}
 	return result(harness.Inconclusive, "%s could not be identified, so the newest backup may have been skipped: %s; wait for running uploads, "+
 		"move other files away, or select the backups with a prefix: 'PATH*'",
 		words.Count(len(files), "newer file"), escaped(snapshot.Names(files)))

@@ -351,7 +351,7 @@ func TestUnreadableFilesAreNotPassedOver(t *testing.T) {
 	}
 }
 
-func TestAStrictRehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T) {
+func TestARehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T) {
 	backup := stored{"etcd-1.db", time.Hour, snapshotWith(t, "cp-1", 50)}
 	binary := []byte(strings.Repeat("\x00\x91\xfe\x07", 200))
 	for name, c := range map[string]struct {
@@ -369,25 +369,25 @@ func TestAStrictRehearsalDoesNotHoldAfterSkippingAnUnidentifiedFile(t *testing.T
 		"a script":                  {stored{"save", time.Minute, []byte("#!/bin/sh\n")}, held},
 	} {
 		dir := folderOf(t, []stored{c.other, backup})
-		for _, o := range []Options{{}, {Strict: true}, {Strict: true, Member: "cp-1"}, {Strict: true, Random: true}} {
+		for _, o := range []Options{{SkipUnidentified: true}, {}, {Member: "cp-1"}, {Random: true}} {
 			o.Snapshot = dir
 			r, err := chosen(t, o)
 			if err != nil {
 				t.Fatalf("%s: got %v, want no error", name, err)
 			}
 
-			f, judged := verdicts(r.report)["newer-files-identified"]
-			if judged != o.Strict {
-				t.Errorf("%s, strict %t: got a finding: %t, want one only if strict", name, o.Strict, judged)
+			want := c.want
+			if o.SkipUnidentified {
+				want = held
 			}
-			if judged && f.Verdict != c.want {
-				t.Errorf("%s, member %q, random %t: got %s, want %s: %s", name, o.Member, o.Random, f.Verdict, c.want, f.Detail)
+			if got := verdictOnSkipped(r); got != want {
+				t.Errorf("%s, %+v: got %s, want %s", name, o, got, want)
 			}
 		}
 	}
 }
 
-func TestAStrictRehearsalCountsTheFilesThatItDropped(t *testing.T) {
+func TestARehearsalCountsTheFilesThatItDropped(t *testing.T) {
 	own := snapshotWith(t, "cp-1", 50)
 	other := snapshotWith(t, "events-1", 70)
 	encrypted := []byte("age-encryption.org/v1\n-> X25519 " + strings.Repeat("\x00\x91\xfe\x07", 2000))
@@ -410,12 +410,20 @@ func TestAStrictRehearsalCountsTheFilesThatItDropped(t *testing.T) {
 		"backups of another cluster":   {"cp-1", series, held},
 	} {
 		dir := folderOf(t, append(c.others, stored{"a/etcd-1.db", time.Hour, own}))
-		r, err := chosen(t, Options{Snapshot: dir, Strict: true, Member: c.member})
+		r, err := chosen(t, Options{Snapshot: dir, Member: c.member})
 		if err != nil {
 			t.Fatalf("%s: got %v, want no error", name, err)
 		}
-		if f := verdicts(r.report)["newer-files-identified"]; f.Verdict != c.want {
-			t.Errorf("%s: got %s, want %s: %s", name, f.Verdict, c.want, f.Detail)
+		if got := verdictOnSkipped(r); got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
 	}
+}
+
+// verdictOnSkipped returns the verdict of newer-files-identified, which is reported only if there is such a file.
+func verdictOnSkipped(r *rehearsal) harness.Verdict {
+	if f, isReported := verdicts(r.report)["newer-files-identified"]; isReported {
+		return f.Verdict
+	}
+	return held
 }

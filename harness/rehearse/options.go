@@ -51,8 +51,8 @@ type Options struct {
 	// ShowOutput reports etcd's reason for an exit, and the last line of a failed Verify, as they are. Otherwise the words that
 	// may be the snapshot's data are withheld.
 	ShowOutput bool
-	// Strict makes the rehearsal inconclusive if it skipped a newer file that it could not identify.
-	Strict bool
+	// SkipUnidentified lets the rehearsal pass although it skipped a newer file that it could not identify.
+	SkipUnidentified bool
 	// Random takes any of the snapshots at a location, and not the newest.
 	Random  bool
 	NoKeys  bool   // report the number of keys, but not their prefixes

@@ -49,9 +49,9 @@
 //     backup: yes.
 //   - It is anything else: only in the previous backup's series.
 //
-// # Skipped files with --strict
+// # Skipped files
 //
-// With --strict, the rehearsal is inconclusive if it skipped a newer file that it could not identify. That includes a `*.part`,
+// The rehearsal is inconclusive if it skipped a newer file that it could not identify. That includes a `*.part`,
 // an upload that may still be running, and a backup that --expect-member left out and that cannot be opened.
 //
 // A newer file does not count if it is one of these:

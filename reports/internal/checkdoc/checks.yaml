@@ -311,7 +311,7 @@
       holds-if: Every member starts from the restored data, and serves linearizable reads.
       remedy: Read etcd's error in the finding. Try your cluster's version and flags, and then another backup.
     - check: newer-files-identified
-      holds-if: With `--strict`, every skipped file that is newer than the newest backup is known to be something else, such as a log or a certificate. Otherwise the finding is inconclusive.
+      holds-if: Every skipped file that is newer than the newest backup is known to be something else, such as a log or a certificate. Otherwise the finding is inconclusive.
       remedy: Check whether the backup job wrote the file that the finding names. If not, move it away, or select the backups with a prefix.
     - check: no-alarm
       holds-if: The snapshot contains no alarm, and no member raises one.
