@@ -149,7 +149,7 @@ func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	case c.Name() == "clean" && !c.Flags().Changed("runtime"):
 	case c.Parent().Name() == "manifest": // here --image is a firedrill image, but the default may be an etcd image
 	default:
-		a.settings, err = config.Apply(c, a.console.Say)
+		a.settings, err = config.Apply(c)
 	}
 	if err != nil {
 		return err

@@ -42,12 +42,12 @@ func (s setting) isEmpty() bool { return len(s.values) == 0 || slices.ContainsFu
 
 // Apply sets the omitted flags of c from the environment and the configuration file. It returns each flag with its origin, as
 // in "--rate from variable FIREDRILL_RATE". An empty variable or key is an error, unless the flag may be empty.
-func Apply(c *cobra.Command, warn func(format string, args ...any)) (applied []string, err error) {
+func Apply(c *cobra.Command) (applied []string, err error) {
 	if len(flagsOf(c)) == 0 {
 		return nil, nil
 	}
 	all := settings{}
-	if err := all.readFile(c, warn); err != nil {
+	if err := all.readFile(c); err != nil {
 		return nil, err
 	}
 	var empty []*pflag.Flag

@@ -14,5 +14,5 @@
 // command line or the file supplies a value.
 //
 // The other flags may be empty: those for output files, names, pods, sizes and counts, --runtime, --s3-endpoint, decryption,
-// --arg and --input. An empty `FIREDRILL_CONFIG` reads no file and prints a warning; /dev/null reads none silently.
+// --arg and --input. `FIREDRILL_CONFIG` must not be empty either, because the file may have checks.
 package config

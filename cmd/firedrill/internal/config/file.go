@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,24 +19,21 @@ import (
 )
 
 // readFile adds the settings of the configuration file for a command.
-func (all settings) readFile(c *cobra.Command, warn func(string, ...any)) error {
+func (all settings) readFile(c *cobra.Command) error {
 	path, named := os.LookupEnv(FileVariable)
 	if named && path == "" {
 		if slices.ContainsFunc(flagsOf(c), func(flag string) bool { return !mayBeEmpty(c, flag) }) {
-			warn("warning: %s is empty, so no configuration file is read; set it to %s if this is intended", FileVariable, os.DevNull)
+			return hint.Add(errors.New(FileVariable+" is empty"), "unset it, or set it to %s to read no configuration file", os.DevNull)
 		}
 		return nil
 	}
 	if dir, err := os.UserConfigDir(); !named && err == nil { // there may be no home directory
 		path = filepath.Join(dir, "firedrill", "config.yaml")
 	}
-	text, err := os.ReadFile(path)
-	if err != nil && !named {
-		if errors.Is(err, fs.ErrPermission) { // as with HOME=/root and another user
-			warn("warning: the configuration file was not read: %v", err)
-		}
+	if _, err := os.Stat(path); err != nil && !named { // there is none, or HOME is another user's
 		return nil
 	}
+	text, err := os.ReadFile(path)
 	if err != nil {
 		return hint.Add(fmt.Errorf("read the configuration file: %w", err), "%s sets the path of this file", FileVariable)
 	}

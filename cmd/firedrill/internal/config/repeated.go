@@ -7,12 +7,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 )
 
-// CheckRepeated looks for flags that take one value, but got different ones. It refuses those that select drills, and warns that
-// the last value of any other applies. args are the arguments that c has parsed.
+// CheckRepeated looks for flags that take one value, but got different ones. It refuses those that decide what is tested,
+// because the command would pass without the first value. It warns that the last value of any other applies.
+// args are the arguments that c has parsed.
 func CheckRepeated(c *cobra.Command, args []string, warn func(format string, args ...any)) error {
 	if c.DisableFlagParsing {
 		return nil
@@ -29,8 +29,8 @@ func CheckRepeated(c *cobra.Command, args []string, warn func(format string, arg
 	})
 
 	for _, name := range overridden { // the messages quote no value, because it may be a secret
-		if option.Named(name).Is(option.Selects) {
-			return hint.Add(fmt.Errorf("--%s accepts one value, but got several", name), "run one command for each value")
+		if !HarmlessIfEmpty(name) {
+			return hint.Add(fmt.Errorf("--%s accepts one value, but got several", name), "remove all but one, or run one command for each value")
 		}
 		warn("warning: --%s got several values, and only the last one applies", name)
 	}

@@ -76,11 +76,8 @@ const (
 	TypedOnly Traits = 1 << iota
 	// MayBeEmpty options accept an empty value, because omitting them does not weaken the test. All other options reject an
 	// empty value: it may come from an unset shell variable, and the command would then pass without the intended check,
-	// runbook or etcd.
+	// runbook or etcd. For the same reason, they reject a second value that would replace the first.
 	MayBeEmpty
-	// Selects options choose which drills run, and take one value. A second value is refused, because the command would
-	// otherwise pass without the drills of the first.
-	Selects
 
 	// NotRerun options are omitted from the printed command that reruns a single drill. Such an option is unnecessary there, is
 	// set per drill by the runner, or is a URL that may contain a password.

@@ -16,7 +16,7 @@ var table = []Option{
 	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Gained: Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
 	{Name: "twice", Commands: Run | Test, Plan: anywhere, Traits: NotRerun},
 	{Name: "parallel", Commands: Run | Test | Chaos, Usual: Test, Traits: MayBeEmpty | NotRerun},
-	{Name: "shard", Commands: Run | Test | Chaos, Usual: Test | Chaos, Traits: OfSearch | TypedOnly | NotRerun | Selects},
+	{Name: "shard", Commands: Run | Test | Chaos, Usual: Test | Chaos, Traits: OfSearch | TypedOnly | NotRerun},
 	{Name: "dry-run", Commands: starting, Usual: Run | Test | Policy | Rehearse, Traits: TypedOnly | NotRerun | NotProposed},
 	{Name: "keep", Commands: Run | Test, Usual: Run | Test, Traits: TypedOnly | NotRerun},
 	{Name: "resume", Commands: Policy, Usual: Policy, Traits: TypedOnly},
@@ -36,8 +36,8 @@ var table = []Option{
 	{Name: "bare-blocks", Commands: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.bare_blocks", Traits: OfRunbook | OfPage | TypedOnly},
 	{Name: "follow-text", Commands: Run | Policy, Plan: Disaster, Policy: "sweep.runbook.follow_text", Traits: OfRunbook | OfPage | TypedOnly},
 	{Name: "skip-step", Commands: Run, Traits: TypedOnly},
-	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun | Selects},
-	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun | Selects},
+	{Name: "interrupt", Commands: Run, Traits: TypedOnly | NotRerun},
+	{Name: "complication", Commands: Run | GameDay, Plan: Disaster, SkipsPlan: GameDay, Traits: TypedOnly | NotRerun},
 	{Name: "require-recovery", Commands: Run, Plan: Disaster, Traits: TypedOnly | NotRerun},
 
 	// Limits and expectations.
@@ -46,7 +46,7 @@ var table = []Option{
 	{Name: "rpo", Commands: Policy, Usual: Policy, Plan: Top, Policy: "policy.targets.rpo", Traits: Objective},
 	{Name: "max-result-age", Plan: Top | RehearseSection},
 	{Name: "salt", Plan: Top},
-	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam | Supplement},
+	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam},
 	{Name: "accept-hazard", Commands: Run | Test | GameDay, Plan: anywhere, Traits: Limit | AddsUp | TypedOnly | MayBeEmpty | OfTeam},
 	{Name: "expect-members", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_members", Traits: Expectation | Limit | OfTeam},
 	{Name: "expect-cluster-id", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_cluster_id", Traits: Expectation | Limit | OfTeam},
@@ -134,7 +134,7 @@ var table = []Option{
 	{Name: "for", Commands: Chaos, Usual: Chaos, Traits: OfSearch | NotRerun},
 	{Name: "shrink-for", Commands: Chaos, Traits: OfSearch | NotRerun},
 	{Name: "without", Commands: Chaos, Usual: Chaos, Traits: OfSearch | MayBeEmpty | NotRerun},
-	{Name: "replay", Commands: Chaos, Usual: Chaos, Traits: TypedOnly | NotRerun | Selects},
+	{Name: "replay", Commands: Chaos, Usual: Chaos, Traits: TypedOnly | NotRerun},
 
 	// Policies.
 	{Name: "name", Commands: Policy, Plan: PolicySection, Policy: "policy.name", Traits: MayBeEmpty},
@@ -145,7 +145,7 @@ var table = []Option{
 	{Name: "value-sizes", Commands: Policy, Plan: PolicySection, Policy: "sweep.value_sizes", Traits: MayBeEmpty},
 	{Name: "procedures", Commands: Policy, Policy: "sweep.procedures", Traits: MayBeEmpty},
 	{Name: "time-scale", Commands: Policy, Plan: PolicySection, Policy: "sweep.time_scale", Traits: MayBeEmpty},
-	{Name: "disaster", Commands: Policy, Plan: PolicySection, Policy: "sweep.runbook.disaster", Traits: Selects},
+	{Name: "disaster", Commands: Policy, Plan: PolicySection, Policy: "sweep.runbook.disaster"},
 	{Name: "keep-backups", Commands: Policy, Traits: MayBeEmpty},
 
 	// Rehearsals.
