@@ -82,13 +82,11 @@ func TestHeartbeat(t *testing.T) {
 		if strings.Count(w.all(), "\ndata: {") != 1 || strings.Contains(w.all(), "\n: ") {
 			t.Errorf("at once: %.300q", w.all())
 		}
-		time.Sleep(10*time.Second - time.Millisecond) // of the bubble's clock: nothing waits
-		synctest.Wait()
+		synctest.Sleep(10*time.Second - time.Millisecond)
 		if strings.Contains(w.all(), ": still here") {
 			t.Error("a sign of life before ten seconds")
 		}
-		time.Sleep(51 * time.Second) // of the bubble's clock: nothing waits
-		synctest.Wait()
+		synctest.Sleep(51 * time.Second)
 		if n := strings.Count(w.all(), "\n\n: still here\n\nevent: beat\ndata: "); n != 6 {
 			t.Errorf("%d signs of life in a minute", n)
 		}
@@ -128,8 +126,7 @@ func TestEvents(t *testing.T) {
 			if err := e.Hint(fmt.Sprint("one\ntwo ", i)); err != nil {
 				t.Fatal(err)
 			}
-			time.Sleep(time.Second) // of the bubble's clock: nothing waits
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 		}
 		s.end()
 		<-ended

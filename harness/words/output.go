@@ -106,8 +106,8 @@ func messageOf(line string) string {
 	}
 	message := strings.Join(parts, ": ")
 	const innerError = " desc = " // gRPC wraps the reason in several layers
-	if at := strings.LastIndex(message, innerError); at >= 0 {
-		return strings.Trim(message[at+len(innerError):], `\"`)
+	if _, reason, isWrapped := strings.CutLast(message, innerError); isWrapped {
+		return strings.Trim(reason, `\"`)
 	}
 	return message
 }

@@ -34,11 +34,10 @@ func splitDestination(destination string) (user, host, port string) {
 	if u, err := url.Parse(destination); err == nil && u.Scheme == "ssh" {
 		return u.User.Username(), u.Hostname(), u.Port()
 	}
-	at := strings.LastIndex(destination, "@")
-	if at < 0 {
-		return "", destination, ""
+	if user, host, hasUser := strings.CutLast(destination, "@"); hasUser {
+		return user, host, ""
 	}
-	return destination[:at], destination[at+1:], ""
+	return "", destination, ""
 }
 
 // configLine captures the keyword and the value of an argument of ssh's -o.

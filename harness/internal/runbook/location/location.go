@@ -38,13 +38,12 @@ func Parse(place string) (s Stack) {
 }
 
 func parseFrame(text string) Frame {
-	colon := strings.LastIndex(text, ":")
-	digits := text[colon+1:]
+	file, digits, _ := strings.CutLast(text, ":")
 	line, _ := strconv.Atoi(digits)
-	if colon < 0 || line < 1 || strconv.Itoa(line) != digits {
+	if line < 1 || strconv.Itoa(line) != digits {
 		return Frame{File: text}
 	}
-	return Frame{File: text[:colon], Line: line}
+	return Frame{File: file, Line: line}
 }
 
 // String returns the location as it is stored and shown.

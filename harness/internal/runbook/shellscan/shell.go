@@ -152,8 +152,8 @@ func (s *Shell) within(file *Script, node syntax.Node) {
 // open returns a script by the name that a command gives it, or nil.
 func (s *Shell) open(name string) *Script {
 	path := s.Absolute(name)
-	if at := strings.LastIndex(path, Unknown); at >= 0 {
-		path = filepath.Join(s.dir, path[at+len(Unknown):])
+	if _, known, hasUnknown := strings.CutLast(path, Unknown); hasUnknown {
+		path = filepath.Join(s.dir, known)
 	}
 	if slices.Contains(s.active, path) {
 		return nil

@@ -9,7 +9,7 @@ import (
 
 // sleepOfStep returns the fixed sleep in a task, or in a command that another shell reads; "" if it has none.
 func sleepOfStep(command string) string {
-	if at := strings.LastIndex(command, ": "); at >= 0 && shellscan.OfModule(command[at+2:]).Is(shellscan.Sleeps) {
+	if _, module, isTask := strings.CutLast(command, ": "); isTask && shellscan.OfModule(module).Is(shellscan.Sleeps) {
 		return "pause"
 	}
 	for _, c := range shellscan.Calls(command) {
