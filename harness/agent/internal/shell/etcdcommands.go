@@ -30,9 +30,10 @@ func (s *script) pidOf(_ context.Context, c call) error {
 // ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which knows only its own jobs.
 const ourKill = "/bin/kill"
 
-func redirectKill(_ context.Context, args []string) ([]string, error) {
-	if args[0] == "kill" {
-		return append([]string{ourKill}, args[1:]...), nil
+// bypassBuiltins also makes umask a command that is not found, because the builtin would not apply to programs.
+func bypassBuiltins(_ context.Context, args []string) ([]string, error) {
+	if args[0] == "kill" || args[0] == "umask" {
+		return append([]string{"/bin/" + args[0]}, args[1:]...), nil
 	}
 	return args, nil
 }

@@ -97,7 +97,7 @@ func (s *script) start(ctx context.Context, text string, streams harness.Streams
 func (s *script) run(ctx context.Context, main func(context.Context, *interp.Runner) error, stderr io.Writer, options ...interp.RunnerOption) int {
 	runner, err := interp.New(append(options,
 		interp.OpenHandler(openFile),
-		interp.CallHandler(redirectKill),
+		interp.CallHandler(bypassBuiltins),
 		interp.ExecHandlers(func(interp.ExecHandlerFunc) interp.ExecHandlerFunc { return s.exec }),
 	)...)
 	if err != nil {

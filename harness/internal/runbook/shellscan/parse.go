@@ -10,9 +10,22 @@ import (
 // Parse returns the syntax tree of a bash script, for a caller that rewrites or interprets it. Errors begin with name.
 func Parse(name, text string) (*syntax.File, error) { return parseAs(syntax.LangBash, name, text) }
 
-// ParsePOSIX is Parse for a script of sh.
+// ParsePOSIX is Parse for a script of sh. The parser refuses [[, but dash runs it as a command that is not found.
 func ParsePOSIX(name, text string) (*syntax.File, error) {
-	return parseAs(syntax.LangPOSIX, name, text)
+	const standIn = "\x01\x01 " // it has the same length, so that the offsets stay
+	file, err := parseAs(syntax.LangPOSIX, name, strings.ReplaceAll(text, "[[ ", standIn))
+	if err != nil {
+		return nil, err
+	}
+	for node := range syntax.Preorder(file) {
+		switch n := node.(type) {
+		case *syntax.Lit:
+			n.Value = strings.ReplaceAll(n.Value, standIn[:2], "[[")
+		case *syntax.SglQuoted:
+			n.Value = strings.ReplaceAll(n.Value, standIn[:2], "[[")
+		}
+	}
+	return file, nil
 }
 
 func parseAs(dialect syntax.LangVariant, name, text string) (*syntax.File, error) {

@@ -169,6 +169,9 @@ func (s *Shell) iterate(n *syntax.WordIter) {
 }
 
 func (s *Shell) declare(n *syntax.DeclClause) {
+	for _, a := range n.Assigns { // they are set for this command only
+		s.walk(a)
+	}
 	for _, a := range n.Args {
 		s.walk(a)
 		if a.Name != nil && s.locals != nil && n.Variant.Value == "local" && s.locals[a.Name.Value] == nil {
