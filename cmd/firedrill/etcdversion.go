@@ -11,6 +11,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/doctor"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/download"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
@@ -64,6 +67,8 @@ func releaseOfNodes(cluster string, cache *drill.InputCache) (string, error) {
 		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s specifies etcd %s, which is not a supported release "+
 			"(3.4.1 or later)", cluster, version),
 			"set the full version in cluster.yaml, as in `etcd-version: 3.5.21`")
+	case harness.MinorOf(version) == harness.MinorOf(embedded.Version) && planfile.HasExampleEtcd(cluster, version):
+		return embedded.Version, nil // the example needs no download after an upgrade either
 	}
 	return release.Version, nil
 }

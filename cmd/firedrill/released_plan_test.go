@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -65,4 +66,18 @@ func TestReleasedPlanGivesItsObjectivesToEachCommand(t *testing.T) {
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 5m0s]")
 	p.same("the comparison", []any{comparison.Options.RunbookName, comparison.Options.Runbook.Args}, "[runbooks/replace-member.sh [m2]]")
+}
+
+func TestOnlyTheExamplesEtcdStandsForTheBuiltInOne(t *testing.T) {
+	p := newReleasedPlanApp(t)
+	p.call("test data-lost", exitHeld)
+	p.same("the etcd of the released example", p.hosts.Etcd.Version, embedded.Version)
+
+	expectEditToCount := func(p *planApp, version string) {
+		p.editFile("cluster/cluster.yaml", "etcd-version: "+version, "etcd-version: 3.7.0")
+		release, err := releaseOfNodes("./cluster", nil)
+		p.same("the release after an edit", []any{release, err}, "[3.7.0 <nil>]")
+	}
+	expectEditToCount(p, "3.7.3")
+	expectEditToCount(newPlanApp(t), embedded.Version)
 }

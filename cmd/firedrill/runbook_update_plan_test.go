@@ -100,6 +100,7 @@ func TestUpdateKeepsEditedFiles(t *testing.T) {
 	}{
 		{"a paragraph", newReleasedBackupApp, outagePage, "\n## ", "\nCall the database team first.\n\n## ", "it has edits"},
 		{"a jump host", newReleasedBackupApp, outagePage, "install_backup m1 m1", "install_backup m1 -J bastion m1", "it has edits"},
+		{"an older Go", newReleasedBackupApp, planWorkflow, "ubuntu-24.04", "self-hosted", "it has edits"},
 		{"a runner", newReleasedImportApp, planWorkflow, "ubuntu-24.04", "self-hosted", "archives the drills' backups"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -118,9 +119,8 @@ func TestUpdateKeepsEditedFiles(t *testing.T) {
 func TestUpdateLeavesTheUsersOwnFilesAlone(t *testing.T) {
 	p := newReleasedBackupApp(t)
 	writeInput(t, outagePage, "# Our runbooks\n")
-	p.editFile(planWorkflow, "ubuntu-24.04", "self-hosted") // that release's workflow is still current
 	p.editFile(planSchema, `"title"`, `"x-owner": "sre", "title"`)
-	p.call("runbook update", exitHeld, outagePage+" is your own page", "kept your edits of "+planWorkflow, planSchema+".old")
+	p.call("runbook update", exitHeld, outagePage+" is your own page", planSchema+".old")
 	p.same("the page", fileText(t, outagePage), "# Our runbooks\n")
 	expectTexts(t, fileText(t, planSchema+".old"), "x-owner")
 

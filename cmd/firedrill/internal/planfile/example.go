@@ -47,6 +47,6 @@ func writeCluster(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(file, "\n# The version of etcd on your nodes, as `etcd --version` prints it.\netcd-version: %s\n", embedded.Version)
+	_, err = fmt.Fprint(file, "\n", etcdVersionLines(embedded.Version))
 	return errors.Join(err, file.Close())
 }
