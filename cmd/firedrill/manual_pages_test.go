@@ -245,7 +245,7 @@ func surplusLinksInReadme(_ documentation, p parsedPage) []string {
 }
 
 func misshapenTask(_ documentation, p parsedPage) (problems []string) {
-	if path.Dir(p.Path) != manualpage.Dir || p.Path == manualIndex {
+	if path.Dir(p.Path) != manualpage.Dir || p.Path == manualIndex || p.Topic() == "changelog" {
 		return nil
 	}
 	isEarlyCommand := func(block *ast.FencedCodeBlock) bool {
