@@ -67,6 +67,9 @@ func (r planRun) isOfPlan() bool {
 	return r.settings["cluster"].Names(r.value("cluster")) && r.settings["runbook"].Names(r.value("runbook"))
 }
 
+// subject returns the command's cluster as results store it.
+func (r planRun) subject() string { return r.plan.Relative(r.settings["cluster"], r.value("cluster")) }
+
 // omitsPlannedKey reports whether the command lacks one of the keys that are recorded from the plan instead of from flags.
 func (r planRun) omitsPlannedKey() bool {
 	excluded := append(r.values(planfile.Exclude), r.plan.Top.Value(planfile.Backups)) // the plan adds its backups by itself
@@ -137,7 +140,7 @@ func (r planRun) inputsOfRunbook(name, checksum string, ofKeys map[string]string
 	ofKeys[status.RunbookKey] = checksum
 	ofKeys[status.RunbookNameKey] = checksumOf([]string{name})
 	return reports.PlanInputs{
-		Subject:   r.plan.Relative(r.settings["cluster"], r.value("cluster")),
+		Subject:   r.subject(),
 		Checksums: ofKeys,
 		Files:     map[string]string{name: shortChecksum(checksum)},
 	}

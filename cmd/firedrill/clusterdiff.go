@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/starter"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -152,6 +153,15 @@ func largestPlannedSize(plan planfile.Plan) (largest int64, err error) {
 func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	before, _ := starter.Load(drill.Options{Cluster: o.diff.Dir}) // an update may repair the directory
 	o.diff.Progress = func(line string) { a.console.Say("%s", line) }
+	dir := cmp.Or(o.out, defaultRunsDir)
+	subject := locationOf(o.plan, "cluster").Subject
+	endAttempt := func() {}
+	if subject != "" {
+		o.diff.Begin = func() (err error) {
+			endAttempt, err = results.Goal{Row: results.ClusterDiffRow, Subject: subject}.Begin(dir, a.today())
+			return err
+		}
+	}
 	diff, err := drill.DiffCluster(ctx, o.diff)
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -179,7 +189,7 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	}
 
 	result := diffResult(o.diff.Dir, diff)
-	result.Subject = locationOf(o.plan, "cluster").Subject
+	result.Subject = subject
 	result.WasUpdate = o.diff.Update
 	result.Checksum = a.storedClusterChecksum(ctx, o.plan, o.diff.Dir)
 	result.Regenerate = runbooks.outdated
@@ -191,8 +201,10 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	}
 	isAbandoned := ctx.Err() != nil && result.Verdict == clusterdiff.Incomplete
 	if !o.hasOtherPlan && !isAbandoned { // the last complete result for the plan's cluster must stay
-		if err := storeDiff(cmp.Or(o.out, defaultRunsDir), result); err != nil {
+		if err := storeDiff(dir, result); err != nil {
 			a.console.WarnOnce("this result could not be stored: " + err.Error())
+		} else {
+			endAttempt()
 		}
 	}
 	text := diffSections(diff) + runbooks.text + diffSummary(o.diff.Dir, diff)

@@ -35,6 +35,7 @@ type drillFlags struct {
 	release download.Release // the Kubernetes release to download
 
 	replacements []string // the unparsed values of --replacement
+	planCluster  string   // as in batch.Journal
 }
 
 // maxSeed keeps seeds short enough to be read out over the telephone.
@@ -152,6 +153,18 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	if err := errors.Join(o.checkKubeadm(ctx), o.hosts.Supports(ctx, parts), o.files.Check()); err != nil {
 		return r, err
 	}
+
+	journal := a.journal(o.drill.Out)
+	journal.Cluster = o.planCluster
+	endWaiting := func() {}
+	if len(jobs) > 0 { // the first drill is under way, because a download or the engine may hang
+		if endWaiting, err = journal.Attempt(jobs[0]); err != nil {
+			return r, err
+		}
+	}
+	if err := o.files.Clear(); err != nil {
+		return r, err
+	}
 	if o.drill.KubernetesBin, err = a.findKubernetes(ctx, o.drill, o.release); err != nil {
 		return r, err
 	}
@@ -159,7 +172,11 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		jobs[i].Options.KubernetesBin = o.drill.KubernetesBin
 	}
 	rt, err := a.newRuntime(ctx, &o.hosts)
-	return batch.Runner{Journal: a.journal(o.drill.Out), Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, err
+	if err != nil {
+		return r, err
+	}
+	endWaiting()
+	return batch.Runner{Journal: journal, Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, nil
 }
 
 // findKubernetes returns the directory of the Kubernetes binaries, or "" without --kubernetes. It is called before the first

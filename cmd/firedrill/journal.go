@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"path/filepath"
 	"time"
 
@@ -15,7 +14,7 @@ const defaultRunsDir = results.DefaultDir
 
 // journal returns the journal from which `firedrill check DIR` shows this command's result.
 func (a *app) journal(dir string) *batch.Journal {
-	return &batch.Journal{Dir: dir, Warn: a.console.WarnOnce}
+	return &batch.Journal{Dir: dir, Warn: a.console.WarnOnce, Now: a.today}
 }
 
 // sweepJournal returns the journal in a sweep's parent directory. It returns nil unless that directory is firedrill-runs, to
@@ -29,35 +28,27 @@ func (a *app) sweepJournal(sweepDir string) *batch.Journal {
 }
 
 // beginStoredRehearsal records the start of a plan's rehearsal. The returned function stores its report in firedrill-runs, for
-// `firedrill check`, `firedrill status` and `firedrill report record`. After an error, it records only the attempt, because the
-// backups may be unreachable. After Ctrl-C, it records nothing.
-func (a *app) beginStoredRehearsal(ctx context.Context, location string, inputs *reports.PlanInputs) (store func(reports.Rehearsal, error)) {
+// `firedrill check`, `firedrill status` and `firedrill report record`.
+func (a *app) beginStoredRehearsal(backups string) (store func(reports.Rehearsal), err error) {
+	end, err := results.Goal{Row: results.RehearsalRow, Subject: backups}.Begin(defaultRunsDir, a.today())
+	if err != nil {
+		return nil, err
+	}
 	journal := a.journal(defaultRunsDir)
 	journal.Begin("rehearse")
 	journal.ExpectUnlistedRun()
 
-	attempt := reports.Rehearsal{Started: time.Now(), Source: reports.RehearsedSource{Location: location}, PlanInputs: inputs}
-	warn := func(err error) {
-		if err != nil {
-			a.console.Say("warning: this result could not be stored in %s: %v", defaultRunsDir, err)
-		}
-	}
-
-	return func(report reports.Rehearsal, broke error) {
-		if broke != nil && ctx.Err() != nil {
-			return
-		}
-		if broke != nil {
-			warn(results.AddRehearsal(defaultRunsDir, "", attempt))
-			return
-		}
+	return func(report reports.Rehearsal) {
 		report.Census = nil // CI jobs publish firedrill-runs, and key prefixes are the user's data
 		name := time.Now().Format(batch.StampLayout) + results.RehearsalInfix + report.ID
 		err := rehearse.Store(filepath.Join(defaultRunsDir, name, results.Rehearsal), report)
 		if err == nil {
+			end()
 			err = results.AddRehearsal(defaultRunsDir, name, report)
 		}
-		warn(err)
+		if err != nil {
+			a.console.Say("warning: this result could not be stored in %s: %v", defaultRunsDir, err)
+		}
 		journal.End(batch.Result{Rehearsal: &report})
-	}
+	}, nil
 }

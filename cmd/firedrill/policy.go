@@ -22,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
@@ -236,6 +237,9 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 		a.console.Say("warning: %s", w)
 	}
 	journal := a.sweepJournal(s.Dir)
+	if err := a.beginSweep(o, s, journal); err != nil {
+		return err
+	}
 	journal.Begin("policy")
 	journal.ExpectUnlistedRun()
 
@@ -255,6 +259,25 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 	}
 	journal.End(batch.Result{SweepDir: filepath.Base(s.Dir)})
 	return errors.Join(err, a.showSweep(o, *result))
+}
+
+// beginSweep records the attempt until the sweep's own files show that it is unfinished, and clears the output files. An
+// existing sweep may still be refused, so it keeps them until it is open.
+func (a *app) beginSweep(o *policyOptions, s *sweeprun.Sweep, journal *batch.Journal) (err error) {
+	end := func() {}
+	s.Opened = func() error {
+		end()
+		return o.results.Clear()
+	}
+	if exists(filepath.Join(s.Dir, sweep.ResultFile)) {
+		return nil
+	}
+	if journal != nil && s.PlanInputs != nil {
+		if end, err = (results.Goal{Row: results.RestoreTimeRow, Subject: s.PlanInputs.Subject}).Begin(journal.Dir, a.today()); err != nil {
+			return err
+		}
+	}
+	return o.results.Clear()
 }
 
 // command returns the command line that runs a plan on the same hosts, without the values of the runbook's variables and input.

@@ -13,11 +13,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/option"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/results"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/sweeprun"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -74,41 +76,60 @@ func sweepRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) pla
 
 // addSweepInputs gives a sweep the checksums that it stores, and the means to compare them.
 func (a *app) addSweepInputs(ctx context.Context, o *policyOptions, s *sweeprun.Sweep) error {
-	today, err := a.sweepInputs(o, s)
-	if err != nil {
+	plan := a.nearbyPlan(o.planFile)
+	given, mayBeSecret := sweeprun.Values(s.Plan.Sweep.Runbook)
+	values := checksumOf(given)
+	if mayBeSecret {
+		values = a.privateSalter()(values)
+	}
+	s.Inputs = func() (map[string]string, error) { return o.checksums(s, plan, values) }
+	s.Salts = salts.Read(plan, a.saltFile)
+	if s.Stored != nil {
+		return nil
+	}
+
+	planned, err := o.plannedInputs(s, plan)
+	if planned == nil {
+		s.AddSalt = a.salterFor(ctx, plan, sourcesOfSweep(s.Plan.Sweep.Runbook, plan))
 		return err
 	}
-	plan := a.nearbyPlan(o.planFile)
-	var summed sources
-	if today != nil && s.Stored == nil {
-		summed = today.sources
-	} else {
-		summed = sourcesOfSweep(s.Plan.Sweep.Runbook, plan)
-	}
-	salt := a.salterFor(ctx, plan, summed)
+	salt := a.salterFor(ctx, plan, planned.sources)
 	s.AddSalt = salt
-	s.Salts = salts.Read(plan, a.saltFile)
-
-	switch {
-	case today == nil:
-	case s.Stored == nil:
-		s.PlanInputs = new(salt.inputs(today.PlanInputs))
-	case haveSameFiles(s.Salts, *s.Stored.PlanInputs, today.Inputs): // a sweep that measured two versions proves neither
-		s.PlanInputs = s.Stored.PlanInputs
-	}
-	s.HasSameFiles = func() bool {
-		now, err := a.sweepInputs(o, s)
-		return err == nil && now != nil && haveSameFiles(s.Salts, *s.PlanInputs, now.Inputs)
-	}
+	s.PlanInputs = new(salt.inputs(planned.PlanInputs))
 	return nil
 }
 
-// sweepInputs returns today's inputs of a sweep, or nil unless it measures the runbook of a plan.
-func (a *app) sweepInputs(o *policyOptions, s *sweeprun.Sweep) (*runbookInputs, error) {
-	if s.Stored != nil {
-		return a.resumedInputs(o.planFile, s.Stored), nil
+// checksums reads the inputs of a sweep that are not among its stored settings.
+func (o *policyOptions) checksums(s *sweeprun.Sweep, plan planfile.Plan, values string) (map[string]string, error) {
+	checksums := map[string]string{sweeprun.HostsKey: checksumOf(o.unstoredWords())}
+	r := s.Plan.Sweep.Runbook
+	if r.File == "" {
+		return checksums, nil
 	}
-	plan := a.nearbyPlan(o.planFile)
+	options := optionsOfSweep(r)
+	options.Out = s.Dir
+	sums, err := drill.ReadChecksums(options, plan.Path)
+	if err != nil {
+		return nil, err
+	}
+	project, err := sums.Compared(runbookFilesOf(plan), func(name string, start []byte) bool {
+		return results.IsOutput(name, start) || logName.MatchString(name)
+	})
+	if err != nil {
+		return nil, err
+	}
+	checksums[sweeprun.ValuesKey] = checksumOf([]string{values})
+	checksums[status.RunbookKey] = sums.Runbook
+	checksums[status.UsedFilesKey] = project.Files.Total()
+	checksums[status.ClusterKey], _, err = drill.ClusterChecksums(options)
+	return checksums, err
+}
+
+// logName matches the usual files for the output of a sweep, which grow while it runs.
+var logName = lazyregexp.New(`(^|[./])(log|out|err)$`)
+
+// plannedInputs returns what status compares for a sweep, or nil unless it measures the runbook of a plan.
+func (o *policyOptions) plannedInputs(s *sweeprun.Sweep, plan planfile.Plan) (*runbookInputs, error) {
 	d, isPlanned := plan.Disaster(cmp.Or(s.Plan.Sweep.Runbook.Disaster, "data-lost"))
 	if !isPlanned || o.plan.file != "" {
 		return nil, nil
@@ -117,29 +138,12 @@ func (a *app) sweepInputs(o *policyOptions, s *sweeprun.Sweep) (*runbookInputs, 
 	if !run.isOfPlan() || (o.plan.teamPlan == "" && run.omitsPlannedKey()) {
 		return nil, nil
 	}
-	inputs, err := run.runbookInputs(nil) // without a cache, because they may change during the sweep
+	inputs, err := run.runbookInputs(s.Cache)
 	if err != nil {
 		return nil, err
 	}
 	inputs.Checksums["disaster"] = checksumOf([]string{d.Name}) // the flag is optional
 	return &inputs, nil
-}
-
-// resumedInputs returns the inputs of the plan's sweep, or nil unless a stored sweep began for a plan that is still valid.
-func (a *app) resumedInputs(planFile string, stored *policy.Result) *runbookInputs {
-	if stored.PlanInputs == nil {
-		return nil
-	}
-	today, err := a.statusPlan(planFile)
-	if err != nil {
-		return nil
-	}
-	return &runbookInputs{Inputs: today.SweepInputs}
-}
-
-func haveSameFiles(known salts.Known, stored reports.PlanInputs, today status.Inputs) bool {
-	isSame := func(key string) bool { return today.Same(known, key, stored.Checksums[key]) }
-	return isSame(status.RunbookKey) && isSame(status.UsedFilesKey) && isSame(status.ClusterKey)
 }
 
 // sweepSettings returns the keys of a plan as flags of policy. The keys below policy win over those of the disaster.

@@ -316,7 +316,7 @@ func TestSweepIsNotResumedWithAnEditedRunbook(t *testing.T) {
 	th.during = nil
 
 	th.write(t, "restore.sh", script+"sleep 5\n")
-	if code := th.policy(t, "--resume", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "the checksum of the runbook is") {
+	if code := th.policy(t, "--resume", "s"); code != exitBroke || !strings.Contains(th.stderr.String(), "the checksum of the runbook is different") {
 		t.Errorf("edited: exit %d, %s", code, th.stderr.String())
 	}
 	th.write(t, "restore.sh", script)

@@ -13,6 +13,7 @@ import (
 
 	"filippo.io/age"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/config"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
@@ -43,11 +44,48 @@ type rehearseOptions struct {
 	encryption  paths // the values of --encryption-config
 	strict      bool
 	dryRun      bool
-	report      outfile.File
-	junit       outfile.File
-	html        outfile.File
-	markdown    outfile.File
-	prometheus  outfile.File
+	files       outfile.Set[rehearsalOutcome]
+	prometheus  *outfile.File // one of files
+}
+
+// rehearsalOutcome is what the output files of a rehearsal show.
+type rehearsalOutcome struct {
+	report reports.Rehearsal
+	err    error // why there is no report
+
+	source  string
+	began   time.Time
+	took    time.Duration
+	metrics []byte // of the previous rehearsal
+}
+
+func (o *rehearseOptions) addFiles(f *pflag.FlagSet) {
+	o.files.Add(f, "report", "write the report as JSON to this `file`", func(w io.Writer, r rehearsalOutcome) error {
+		if r.err != nil {
+			return nil
+		}
+		return r.report.Encode(w)
+	})
+	o.files.Add(f, "junit", "write the result as JUnit XML to this `file`", func(w io.Writer, r rehearsalOutcome) error {
+		return render.RehearsalJUnit(w, r.report, r.took, r.err)
+	})
+	o.files.Add(f, "html", "write the result as an HTML report to this `file`", func(w io.Writer, r rehearsalOutcome) error {
+		return render.RehearsalHTML(w, r.report, r.err)
+	})
+	o.files.Add(f, "markdown", "write the result as Markdown to this `file`", func(w io.Writer, r rehearsalOutcome) error {
+		return render.RehearsalMarkdown(w, r.report, r.err)
+	})
+	o.prometheus = o.files.Add(f, "prometheus", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter",
+		func(w io.Writer, r rehearsalOutcome) error {
+			if r.err != nil {
+				return r.writeBrokenMetrics(w)
+			}
+			return render.RehearsalMetrics(w, r.report, r.metrics)
+		})
+}
+
+func (r rehearsalOutcome) writeBrokenMetrics(w io.Writer) error {
+	return render.BrokenRehearsalMetrics(w, r.source, r.began, r.metrics)
 }
 
 // paths is a repeatable flag. It does not implement pflag.SliceValue, so its environment variable is read as a single path that
@@ -75,10 +113,6 @@ func (p *paths) Set(path string) error {
 const passwordVariable = "FIREDRILL_PASSWORD"
 
 func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
-	*o = rehearseOptions{
-		report: outfile.File{Name: "--report"}, junit: outfile.File{Name: "--junit"},
-		html: outfile.File{Name: "--html"}, markdown: outfile.File{Name: "--markdown"}, prometheus: outfile.File{Name: "--prometheus"},
-	}
 	c := &cobra.Command{
 		Use:   "rehearse [SNAPSHOT]",
 		Short: "restore your own backup into a temporary cluster, and check it",
@@ -156,11 +190,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	refuseCluster(c)
 
 	flagGroup(c, "Output")
-	f.StringVar(&o.report.Path, "report", "", "write the report as JSON to this `file`")
-	f.StringVar(&o.junit.Path, "junit", "", "write the result as JUnit XML to this `file`")
-	f.StringVar(&o.html.Path, "html", "", "write the result as an HTML report to this `file`")
-	f.StringVar(&o.markdown.Path, "markdown", "", "write the result as Markdown to this `file`")
-	f.StringVar(&o.prometheus.Path, "prometheus", "", "write metrics to this `file`, for the textfile collector of Prometheus's node exporter")
+	o.addFiles(f)
 	f.BoolVar(&o.options.NoKeys, "no-keys", false, "omit key prefixes from the report")
 	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's full exit reason and the full last line of a failed --verify, "+
 		"even though they may contain the snapshot's data")
@@ -242,11 +272,11 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if o.dryRun {
 		return a.forecastRehearsal(ctx, o)
 	}
-	if err := errors.Join(o.report.Check(), o.junit.Check(), o.html.Check(), o.markdown.Check(), o.prometheus.Check()); err != nil {
+	if err := o.files.Check(); err != nil {
 		return err
 	}
-	before, err := o.prometheus.Read()
-	if err != nil {
+	outcome := rehearsalOutcome{source: snapshot.Redacted(o.options.Snapshot), began: time.Now()}
+	if outcome.metrics, err = o.prometheus.Read(); err != nil {
 		return err
 	}
 	style := terminal.Style(a.console.ProgressOut())
@@ -259,39 +289,30 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 		o.options.Progress = terminal.OnlyMilestones(o.options.Progress)
 	}
 
-	storeReport := func(reports.Rehearsal, error) {} // without a plan, only the files that the user names are written
+	storeReport := func(reports.Rehearsal) {} // without a plan, only the files that the user names are written
 	var inputs *reports.PlanInputs
 	if planned := o.planInputs; planned != nil {
 		salt := a.salterFor(ctx, planned.run.plan, planned.run.sourcesOfKeys())
 		inputs = new(salt.inputs(planned.PlanInputs))
-		storeReport = a.beginStoredRehearsal(ctx, snapshot.Redacted(o.options.Snapshot), inputs)
+		if storeReport, err = a.beginStoredRehearsal(inputs.Subject); err != nil {
+			return err
+		}
+	}
+	if err := o.files.Clear(); err != nil {
+		return err
+	}
+	if len(outcome.metrics) > 0 { // the time of the last success must survive a kill
+		_ = o.prometheus.Write(outcome.writeBrokenMetrics) // the final write reports an error
 	}
 
-	began := time.Now()
-	report, err := a.prepareAndRehearse(ctx, o)
-	took := time.Since(began)
-	report.PlanInputs = inputs
-	written := errors.Join(
-		o.report.Write(func(w io.Writer) error {
-			if err != nil {
-				return nil
-			}
-			return report.Encode(w)
-		}),
-		o.junit.Write(func(w io.Writer) error { return render.RehearsalJUnit(w, report, took, err) }),
-		o.html.Write(func(w io.Writer) error { return render.RehearsalHTML(w, report, err) }),
-		o.markdown.Write(func(w io.Writer) error { return render.RehearsalMarkdown(w, report, err) }),
-		o.prometheus.Write(func(w io.Writer) error {
-			if err != nil {
-				return render.BrokenRehearsalMetrics(w, snapshot.Redacted(o.options.Snapshot), began, before)
-			}
-			return render.RehearsalMetrics(w, report, before)
-		}))
-	storeReport(report, err)
-	if err != nil {
-		return errors.Join(err, written)
+	outcome.report, outcome.err = a.prepareAndRehearse(ctx, o)
+	outcome.took = time.Since(outcome.began)
+	outcome.report.PlanInputs = inputs
+	if outcome.err != nil {
+		return errors.Join(outcome.err, o.files.Write(outcome))
 	}
-	return errors.Join(written, a.showRehearsal(report, style))
+	storeReport(outcome.report)
+	return errors.Join(o.files.Write(outcome), a.showRehearsal(outcome.report, style))
 }
 
 // showRehearsal prints the result of a rehearsal, and sets the exit code.

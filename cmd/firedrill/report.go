@@ -57,6 +57,9 @@ func (a *app) mergeCommand() *cobra.Command {
 			if err := out.Check(); err != nil {
 				return err
 			}
+			if err := out.Clear(args...); err != nil {
+				return err
+			}
 			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report, results.Timeline)
 			if err != nil {
 				return err

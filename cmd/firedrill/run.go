@@ -187,14 +187,16 @@ func (a *app) runDrills(ctx context.Context, o *runOptions, args []string) error
 		}
 		return a.printForecast(o, plan)
 	}
+	prepare, err := a.countForPlan(ctx, o, jobs)
+	if err != nil {
+		return err
+	}
 	runner, err := a.newRunner(ctx, &o.drillFlags, jobs)
 	if err != nil {
 		return err
 	}
 	runner.Parallel = o.parallel
-	if err := a.countForPlan(ctx, o, &runner, jobs); err != nil {
-		return err
-	}
+	runner.Prepare = prepare
 	runner.MoreFollow = o.interrupt == everyStep || o.complication == everyComplication
 	outcomes := runner.Run(ctx, jobs...)
 	planned := batch.Count(jobs)

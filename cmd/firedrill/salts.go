@@ -199,13 +199,19 @@ func withOutsideValues(env []string, settings planfile.Settings) (outside []stri
 
 // sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.
 func sourcesOfSweep(r policy.Runbook, plan planfile.Plan) sources {
-	s := sources{variables: withOutsideValues(r.Env, nil), values: r.Set}
-	s.options = drill.Options{RunbookName: r.File, Cluster: r.Cluster, NotCopied: r.Exclude}
-	s.options.Runbook = drill.RunbookOptions{Args: r.Arg, Input: r.Input, Root: r.ProjectRoot, MaskValues: true}
+	s := sources{variables: withOutsideValues(r.Env, nil), values: r.Set, options: optionsOfSweep(r)}
 	if r.File != "" {
 		s.addFilesOf(s.options, plan)
 	}
 	return s
+}
+
+// optionsOfSweep returns the options that decide which files the drills of a sweep copy.
+func optionsOfSweep(r policy.Runbook) drill.Options {
+	return drill.Options{
+		RunbookName: r.File, Cluster: r.Cluster, NotCopied: r.Exclude,
+		Runbook: drill.RunbookOptions{Args: r.Arg, Input: r.Input, Root: r.ProjectRoot, MaskValues: true},
+	}
 }
 
 // storedClusterChecksum returns the checksum of a cluster's directory for a result, or "" if it cannot be read.

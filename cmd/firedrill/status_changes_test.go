@@ -14,14 +14,13 @@ import (
 func TestReadyNeedsASweepOfOneVersion(t *testing.T) {
 	s := newReadyApp(t)
 	s.edit("24h", "24h, sizes: [1MiB]")
-	next := "owner=other\n"
 	s.report = func(int, *reports.Report) error {
-		writeInput(t, "runbooks/restore.conf", next)
-		next = "owner=etcd\n"
+		writeInput(t, "runbooks/restore.conf", "owner=other\n")
 		return nil
 	}
-	s.call("policy", exitHeld, "will not count this sweep")
-	s.call("status", exitInconclusive, "1 of 1", "restore time changed since")
+	s.call("policy", exitBroke, "the runbook's other files is different", "resumes the sweep")
+	writeInput(t, "runbooks/restore.conf", "owner=etcd\n")
+	s.call("status", exitInconclusive, "1 of 1", "restore time never run")
 }
 
 func TestReadyNeedsASweepWithoutSlowBackups(t *testing.T) {
@@ -113,9 +112,10 @@ func TestRecordKeepsFailedRepetitionsOpen(t *testing.T) {
 func TestNothingPendingWritesTheReportFiles(t *testing.T) {
 	s := newReadyApp(t)
 	const line = "test --pending --report r.json --junit r.xml --html r.html --markdown r.md"
-	writeInput(t, "r.json", "older")
+	s.call("test --report r.json", exitHeld)
+	older := fileText(t, "r.json")
 	s.call(line+" --dry-run", exitHeld)
-	s.same("the report after a dry run", fileText(t, "r.json"), "older")
+	s.same("the report after a dry run", fileText(t, "r.json"), older)
 
 	s.call(line, exitHeld, "no drill is pending")
 	s.same("the report", fileText(t, "r.json"), "")

@@ -16,6 +16,7 @@ type modelRun struct {
 	seconds   int // its recovery time
 	isBroken  bool
 	isDeleted bool
+	isRetried bool        // a later run of its row has no result
 	backup    modelBackup // zero: the drill has restored none
 	nodesEtcd string      // the minor version of the nodes
 	dir       string
@@ -60,6 +61,8 @@ func (m *readinessModel) state(row string) string {
 		return "changed since"
 	case m.day-deciding.day >= m.maxAge:
 		return "expired"
+	case deciding.isRetried:
+		return "missing"
 	}
 	return "passed"
 }

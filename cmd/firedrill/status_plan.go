@@ -26,7 +26,6 @@ import (
 // statusPlan returns what the plan in a file requires today. Variables and the configuration file have no part in it, so that
 // all machines agree.
 func (a *app) statusPlan(file string) (*status.Plan, error) {
-	a.cache = new(drill.InputCache) // a resumed sweep calls this before each drill, and must see edits
 	plan, err := a.readPlan(file)
 	if err != nil {
 		return nil, err

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,6 +110,9 @@ func (s *modelApp) step() {
 	case 5:
 		s.interrupt("test")
 		s.interrupt("rehearse")
+		for _, run := range slices.Concat(m.runs["data-lost"], m.runs["rehearsal"]) {
+			run.isRetried = true
+		}
 	case 6:
 		s.runRow(row, true)
 	case 7:

@@ -352,29 +352,26 @@ func TestReadyNeedsARestoreOfThePlansSize(t *testing.T) {
 	s.expectRecord("Open 0", "closed, because its measurements meet")
 }
 
-func TestReadyAfterCtrlC(t *testing.T) {
+func TestCtrlCEndsReadyUntilTheRunIsRepeated(t *testing.T) {
 	s := newStatusApp(t)
+	s.clock = func() time.Time { return s.now.Add(time.Second) }
+	s.changeRehearsal = func(r *reports.Rehearsal) { r.Started = s.now }
 	s.proveBackup()
 	s.call("test", exitHeld)
 	s.interrupt("test")
 	s.interrupt("rehearse")
+	s.call("status", exitInconclusive, "14 of 16", "rehearsal missing", "next: firedrill test --pending")
+	s.call("test --pending", exitHeld)
+	s.call("rehearse", exitHeld)
 	s.call("status", exitHeld)
 	s.expectRecord("Open 0")
 }
 
 func TestReadyAfterASweepIsResumed(t *testing.T) {
-	s := newReadyApp(t)
-	s.edit("24h", "24h, sizes: [1MiB]")
-	resume := func(dir, conf string) {
-		s.interrupt("policy --out " + dir)
-		writeInput(t, "runbooks/restore.conf", conf)
-		s.call("policy --resume "+dir, exitHeld)
-		writeInput(t, "runbooks/restore.conf", "owner=etcd\n")
-	}
-	resume("firedrill-runs/1", "owner=other\n")
-	s.call("status", exitInconclusive, "restore time changed since")
-	resume("firedrill-runs/2", "owner=etcd\n")
-	s.interrupt("policy --out firedrill-runs/3")
+	s := newMeasuredApp(t)
+	s.interrupt("policy --out firedrill-runs/second")
+	s.call("status", exitInconclusive, "restore time missing")
+	s.call("policy --resume firedrill-runs/second", exitHeld)
 	s.call("status", exitHeld)
 }
 

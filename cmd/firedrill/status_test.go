@@ -109,7 +109,7 @@ func TestStatusIsNotHiddenByAnotherRun(t *testing.T) {
 		return reports.Report{}, errors.New("no space left")
 	}
 	s.call("test quota-exceeded", exitBroke)
-	s.call("status", exitInconclusive, "passed 2d ago quota-exceeded")
+	s.call("status", exitInconclusive, "quota-exceeded: the run ended without a result")
 }
 
 func TestStatusOfTheOtherChecks(t *testing.T) {

@@ -51,16 +51,14 @@ func (a *app) tableCommand(c *cobra.Command, accept func(reports.Report) error, 
 
 // replaceSection replaces the text between the marker lines of a Markdown file.
 func replaceSection(page outfile.File, section string) error {
-	old, err := page.Read()
-	if err != nil {
-		return err
-	}
-	text, err := render.Splice(string(old), section)
-	if err != nil {
-		return hint.Add(fmt.Errorf("--write: %s: %w", page.Path, err), "the file must contain the marker lines %s and "+
-			"%s exactly once", render.CatalogueBegin, render.CatalogueEnd)
-	}
-	return page.WriteString(text)
+	return page.Edit(func(old string) (string, error) {
+		text, err := render.Splice(old, section)
+		if err != nil {
+			return "", hint.Add(fmt.Errorf("%s: %w", page.Path, err), "the file must contain the marker lines %s and "+
+				"%s exactly once", render.CatalogueBegin, render.CatalogueEnd)
+		}
+		return text, nil
+	})
 }
 
 // requireWholeProcedure returns an error if a step was skipped, or the recovery was interrupted or had a complication.

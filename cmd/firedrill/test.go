@@ -202,6 +202,7 @@ func except(all, these []string) []string {
 func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan, requests []request, jobs []batch.Job) error {
 	o := requests[0].options // all requests have the same host settings
 	o.files = test.run.files
+	o.planCluster = drillRun(plan, requests[0].entry, o.hosts.flags).subject()
 	var env []string
 	for _, r := range requests {
 		env = append(env, withOutsideValues(drillRun(plan, r.entry, r.options.hosts.flags).values("env"), r.entry.Settings)...)

@@ -79,18 +79,19 @@ func (o *drillFlags) entryIn(plan planfile.Plan, sc harness.Scenario) planfile.D
 }
 
 // countForPlan makes the drills of `firedrill run` record their inputs, if they have the cluster and the runbook of the plan in the
-// working directory. So status sees them as it sees those of test.
-func (a *app) countForPlan(ctx context.Context, o *runOptions, runner *batch.Runner, jobs []batch.Job) error {
+// working directory. So status sees them as it sees those of test. It returns the runner's Prepare.
+func (a *app) countForPlan(ctx context.Context, o *runOptions, jobs []batch.Job) (prepare func(batch.Job) error, err error) {
 	if o.runbook.path == "" || o.interrupt != "" {
-		return nil
+		return nil, nil
 	}
 	plan := a.nearbyPlan(planfile.Name)
 	run := drillRun(plan, o.entryIn(plan, jobs[0].Scenario), o.hosts.flags)
 	if !run.isOfPlan() || run.omitsPlannedKey() {
-		return nil
+		return nil, nil
 	}
+	o.planCluster = run.subject()
 	digest := a.storedDigest(ctx, plan, withOutsideValues(run.values("env"), run.settings))
-	runner.Prepare = func(j batch.Job) error {
+	prepare = func(j batch.Job) error {
 		if j.Options.Batch == nil {
 			return nil
 		}
@@ -98,9 +99,9 @@ func (a *app) countForPlan(ctx context.Context, o *runOptions, runner *batch.Run
 		return a.addInputs(ctx, j.Options.Batch, run)
 	}
 	if jobs[0].Options.Batch != nil {
-		return nil
+		return prepare, nil
 	}
 	numbered, err := batch.Deal(jobs, 1, batch.Shard{}) // a single drill has no batch yet
 	copy(jobs, numbered)
-	return err
+	return prepare, err
 }

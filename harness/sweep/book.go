@@ -83,7 +83,6 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")),
 			"resume with the original settings, or start a new sweep with --out DIR")
 	}
-	b.head.PlanInputs = head.PlanInputs // the caller drops them if a file has changed
 	if err := b.loadRuns(); err != nil || head.Firedrill == b.head.Firedrill {
 		return b, err
 	}
@@ -204,12 +203,6 @@ func (b *Book) appendRun(r policy.Run) error {
 // SetDiskSpeed stores the measured speed of the disk.
 func (b *Book) SetDiskSpeed(speed reports.DiskSpeed) error {
 	b.head.DiskSpeed = &speed
-	return b.write(b.Result())
-}
-
-// DropPlanInputs records that the sweep has measured more than one version of a plan's files.
-func (b *Book) DropPlanInputs() error {
-	b.head.PlanInputs = nil
 	return b.write(b.Result())
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// Drill runs one drill with the configuration p. It returns an error only if firedrill itself failed.
+// Drill runs one drill with the configuration p. It returns an error only if firedrill itself failed. One that wraps
+// ErrOtherPlan stops the sweep.
 type Drill func(ctx context.Context, p policy.Point, number int, seed int64) (reports.Report, error)
 
 // maxConsecutiveErrors is the number of consecutive internal errors after which a sweep is aborted, because the remaining runs would
@@ -73,8 +74,8 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 	return nil
 }
 
-// runTask executes a single run. It returns an error only if ctx ended, or if the run used a different etcd version than earlier
-// runs.
+// runTask executes a single run. It returns an error only if ctx ended, or if the run has other inputs or another etcd version than
+// earlier runs.
 func (b *Book) runTask(ctx context.Context, t task, drill Drill) (policy.Run, error) {
 	begun := time.Now()
 	var report reports.Report
@@ -83,7 +84,7 @@ func (b *Book) runTask(ctx context.Context, t task, drill Drill) (policy.Run, er
 		return err
 	})
 	took := time.Since(begun)
-	if err != nil && ctx.Err() != nil {
+	if err != nil && (ctx.Err() != nil || errors.Is(err, ErrOtherPlan)) {
 		return policy.Run{}, err
 	}
 	if err != nil {

@@ -36,6 +36,8 @@ type Result struct {
 	VersionMismatch *reports.VersionMismatch `json:"version_mismatch,omitempty"`
 	// RunbookSHA256 is the checksum of the runbook's file when the sweep began, as in harness.Batch.
 	RunbookSHA256 string `json:"runbook_sha256,omitempty"`
+	// Checksums identify the inputs that a resumed sweep must have, by their names. Older versions did not store them.
+	Checksums map[string]string `json:"checksums,omitempty"`
 	// PlanInputs is nil unless the sweep measured the runbook of a plan.
 	PlanInputs *reports.PlanInputs `json:"plan_inputs,omitempty"`
 	// OwnData is nil if the drills started from synthetic data.

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -32,6 +33,9 @@ const StampLayout = "20060102-150405"
 type Journal struct {
 	Dir  string
 	Warn func(string) // prints a warning if the journal cannot be written
+	// Cluster is the plan's cluster, as results store it. It is empty unless the drills count for a plan.
+	Cluster string
+	Now     func() time.Time
 
 	mu      sync.Mutex
 	jobs    [][]journalEntry
@@ -114,23 +118,30 @@ func (j *Journal) finish(job int, outcomes []render.Outcome) {
 	})
 }
 
-// addToHistory adds the outcomes of a job to the directory's history. It does nothing for a nil journal.
-func (j *Journal) addToHistory(job Job, outcomes []render.Outcome) {
+// Attempt records that a job of a plan is about to start. Call end once its results are stored.
+func (j *Journal) Attempt(job Job) (end func(), err error) {
+	var ends []func()
+	if j != nil && j.Cluster != "" {
+		for _, title := range job.Titles() {
+			if end, err = (results.Goal{Row: title, Subject: j.Cluster}).Begin(cmp.Or(j.Dir, results.DefaultDir), j.Now()); err != nil {
+				return nil, err
+			}
+			ends = append(ends, end)
+		}
+	}
+	return func() {
+		for _, end := range ends {
+			end()
+		}
+	}, nil
+}
+
+// addToHistory adds the results of a job to the directory's history. It does nothing for a nil journal.
+func (j *Journal) addToHistory(outcomes []render.Outcome) {
 	if j == nil {
 		return
 	}
-	for _, o := range outcomes {
-		report := o.Report
-		if o.Err != nil {
-			if report.Batch == nil || report.Batch.Plan == "" { // only a plan requires a result
-				continue
-			}
-			report.Scenario = o.Scenario
-			report.Runtime = o.Runtime
-			report.Cluster = job.Options.Cluster
-			report.Started = time.Now().Add(-o.Took)
-			report.Directory = ""
-		}
+	for _, report := range Reports(outcomes) {
 		if err := results.AddDrill(j.Dir, report); err != nil {
 			j.Warn(fmt.Sprintf("a drill could not be added to the history in %s: %v", j.Dir, err))
 		}

@@ -64,7 +64,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 			defer func() { <-slots }()
 			outcomes[i] = r.run(ctx, j, shown)
 			r.Journal.finish(first+i, outcomes[i])
-			r.Journal.addToHistory(j, outcomes[i])
+			r.Journal.addToHistory(outcomes[i])
 			warnings[i] = shown.close()
 		})
 	}
@@ -95,6 +95,10 @@ func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
 }
 
 func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, error) {
+	end, err := r.Journal.Attempt(j)
+	if err != nil {
+		return reports.Report{}, err
+	}
 	if r.Prepare != nil {
 		if err := r.Prepare(j); err != nil {
 			return reports.Report{}, err
@@ -103,7 +107,11 @@ func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, e
 	j.Options.Progress = r.progress(j, d)
 	j.Options.Warn = r.Console.WarnOnce
 	j.Options.Flags = j.Rerun(r.Runtime.Name())
-	return r.Drill(ctx, r.Runtime, j.Scenario, j.Options)
+	report, err := r.Drill(ctx, r.Runtime, j.Scenario, j.Options)
+	if err == nil {
+		end()
+	}
+	return report, err
 }
 
 func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.Outcome) {

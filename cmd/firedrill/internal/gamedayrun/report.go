@@ -2,9 +2,10 @@ package gamedayrun
 
 import (
 	"io"
+	"os"
 	"path/filepath"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -24,17 +25,17 @@ func (g *GameDay) compare(outcomes []render.Outcome, runbook string) error {
 	if out := g.Runner.Console; !out.JSON() {
 		out.Print("\n" + out.Style.Comparison(c))
 	}
-	return inRunDirectory(outcomes[0], "comparison.json").Write(c.Encode)
+	return files.Replace(filepath.Join(outcomes[0].Report.Directory, "comparison.json"), 0o600, c.Encode)
 }
 
 // writeAfterAction writes the after-action report as HTML and Markdown, and returns the path of the HTML file.
 func writeAfterAction(o render.Outcome) (string, error) {
 	one := []render.Outcome{o}
-	page := inRunDirectory(o, "after-action.html")
-	if err := page.Write(func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
+	page := filepath.Join(o.Report.Directory, "after-action.html")
+	if err := files.Replace(page, 0o600, func(w io.Writer) error { return render.HTML(w, one) }); err != nil {
 		return "", err
 	}
-	return page.Path, inRunDirectory(o, "after-action.md").WriteString(render.Markdown(one))
+	return page, os.WriteFile(filepath.Join(o.Report.Directory, "after-action.md"), []byte(render.Markdown(one)), 0o600)
 }
 
 // earlyAfterAction writes a first version of the report before the comparison runs, so that the web pages can show it.
@@ -44,8 +45,4 @@ func earlyAfterAction(r reports.Report) string {
 		return "" // the final write reports any error
 	}
 	return path
-}
-
-func inRunDirectory(o render.Outcome, name string) outfile.File {
-	return outfile.File{Name: "write " + name, Path: filepath.Join(o.Report.Directory, name)}
 }

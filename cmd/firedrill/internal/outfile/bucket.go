@@ -2,7 +2,9 @@ package outfile
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -35,8 +37,17 @@ func withObject(url string, do func(ctx context.Context, s store.Store, name str
 	return do(ctx, s, name)
 }
 
-// checkObject tests write access by creating and removing a temporary object next to the target.
+// checkObject returns an error unless the object may be replaced.
 func checkObject(url string) error {
+	start, err := readObject(url, startSize)
+	if errors.Is(err, store.ErrUnchecked) {
+		return foreign(url)
+	}
+	return cmp.Or(err, checkContent(url, start))
+}
+
+// probeBucket tests write access by creating and removing a temporary object next to the target.
+func probeBucket(url string) error {
 	return withObject(url, func(ctx context.Context, s store.Store, name string) error {
 		name += ".draft"
 		if _, err := s.Put(ctx, name, int64(len(name)), strings.NewReader(name)); err != nil {
@@ -46,21 +57,50 @@ func checkObject(url string) error {
 	})
 }
 
-func readObject(url string) ([]byte, error) {
-	var text bytes.Buffer
+// readObject returns about the first limit bytes of an object, or nil if it does not exist.
+func readObject(url string, limit int) ([]byte, error) {
+	start := limitedBuffer{limit: limit}
 	err := withObject(url, func(ctx context.Context, s store.Store, name string) error {
-		_, err := s.Get(ctx, name, &text)
+		_, err := s.Get(ctx, name, &start)
+		if errors.Is(err, store.ErrNotFound) || len(start.text) >= limit {
+			return nil
+		}
 		return err
 	})
-	return text.Bytes(), err
+	return start.text, err
 }
 
-// writeObject uploads the output of write. It skips empty output, which occurs if an internal error left a drill without a
-// report.
+// limitedBuffer ends a download, because the object may be a backup.
+type limitedBuffer struct {
+	text  []byte
+	limit int
+}
+
+func (b *limitedBuffer) Write(p []byte) (int, error) {
+	if len(b.text) >= b.limit {
+		return 0, io.ErrShortWrite
+	}
+	b.text = append(b.text, p...)
+	return len(p), nil
+}
+
+func removeObject(url string) error {
+	return withObject(url, func(ctx context.Context, s store.Store, name string) error {
+		if err := s.Remove(ctx, name); !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
+		return nil
+	})
+}
+
+// writeObject uploads the output of write. Without any output, as after an internal error, it leaves no object.
 func writeObject(url string, write func(io.Writer) error) error {
 	var text bytes.Buffer
-	if err := write(&text); err != nil || text.Len() == 0 {
+	if err := write(&text); err != nil {
 		return err
+	}
+	if text.Len() == 0 {
+		return removeObject(url)
 	}
 	return withObject(url, func(ctx context.Context, s store.Store, name string) error {
 		_, err := s.Put(ctx, name, int64(text.Len()), bytes.NewReader(text.Bytes()))

@@ -1,6 +1,8 @@
 package outfile
 
 import (
+	"errors"
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
@@ -25,11 +27,28 @@ func TestFileInABucketIsReplaced(t *testing.T) {
 		if err := p.Check(); err != nil {
 			t.Error(err)
 		}
-		if err := p.WriteString(at); err != nil {
+		if err := p.Write(writerOf(metrics + at)); err != nil {
 			t.Error(err)
 		}
-		if text, err := p.Read(); err != nil || string(text) != at {
+		if text, err := p.Read(); err != nil || string(text) != metrics+at {
 			t.Errorf("%s is %q: %v", at, text, err)
+		}
+	}
+	old := File{Path: "s3://results/0.json"}
+	if err := errors.Join(old.Clear(), old.Clear()); err != nil {
+		t.Error(err)
+	}
+	if text, err := old.Read(); err != nil || text != nil {
+		t.Errorf("got %q and the error %v, want no object", text, err)
+	}
+
+	backup := File{Path: "s3://results/backup.db"}
+	if err := backup.Write(writerOf(strings.Repeat("x", 2*startSize))); err != nil {
+		t.Fatal(err)
+	}
+	for _, err := range []error{backup.Check(), backup.Clear(), backup.Write(writerOf(metrics))} {
+		if err == nil || !strings.Contains(err.Error(), "firedrill did not write it") {
+			t.Errorf("got the error %v, want a refusal to replace the backup", err)
 		}
 	}
 	for _, at := range []string{"s3://", "s3://results", "s3://results/first/"} {

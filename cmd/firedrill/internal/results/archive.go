@@ -94,7 +94,8 @@ func (u *unpacker) unpackTar(archive string) error {
 
 // unpackFile writes an entry of an archive, if it is needed. It creates no links, so nothing is written outside dir.
 func (u *unpacker) unpackFile(name string, mode fs.FileMode, content io.Reader) error {
-	isNeeded := slices.Contains(unpackedNames, filepath.Base(name)) || artifactName.MatchString(filepath.Base(name))
+	base := filepath.Base(name)
+	isNeeded := slices.Contains(unpackedNames, base) || artifactName.MatchString(base) || attemptName.MatchString(base)
 	if !isNeeded || !mode.IsRegular() {
 		return nil
 	}

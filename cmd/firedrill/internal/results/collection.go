@@ -28,6 +28,7 @@ type Collection struct {
 
 	Runs       []*Run // the oldest first, each only once
 	Diffs      []clusterdiff.Result
+	Attempts   []Attempt
 	Unreadable []string // the paths that were skipped
 	Unfinished []string // the directories of drills that have only a timeline
 
@@ -76,7 +77,7 @@ func (c *Collection) addLocation(ctx context.Context, location string) error {
 		return err
 	}
 
-	count := func() int { return len(c.files) + len(c.history) + len(c.Diffs) }
+	count := func() int { return len(c.files) + len(c.history) + len(c.Diffs) + len(c.Attempts) }
 	before := count()
 	err := c.addPath(foundFile{location, location}, 0)
 	if err == nil && count() == before && !c.MayBeEmpty {
@@ -98,6 +99,10 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 		diff, err := clusterdiff.Load(filepath.Dir(f.path))
 		c.Diffs = append(c.Diffs, diff)
 		return err
+	case attemptName.MatchString(name):
+		attempt, err := attemptOf(f.shown)
+		c.Attempts = append(c.Attempts, attempt)
+		return err
 	case name == HistoryFile:
 		entries, damaged, err := readHistory(f.path)
 		for _, line := range damaged {
@@ -118,7 +123,7 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 
 func (c *Collection) addDirectory(dir foundFile, depth int) error {
 	paths, err := walk(dir.path, []string{Sweep, Report, Rehearsal, evidenceFile, Timeline}, func(name string) bool {
-		return name == HistoryFile || name == clusterdiff.File || artifactName.MatchString(name)
+		return name == HistoryFile || name == clusterdiff.File || artifactName.MatchString(name) || attemptName.MatchString(name)
 	})
 	if err != nil {
 		return err
@@ -232,7 +237,9 @@ func (c *Collection) mergeHistory() {
 	all := c.Runs
 	for _, e := range c.history {
 		run := &Run{Drill: e.Drill, Rehearsal: e.Rehearsal, File: e.Directory, Absence: Deleted, Home: e.home}
-		if e.Directory == "" {
+		if e.Directory == "" && e.Drill != nil { // the other drills of its command reveal the gap
+			continue
+		} else if e.Directory == "" {
 			run.Absence = Unfinished
 		}
 		all = append(all, run)

@@ -19,16 +19,16 @@ const HistoryFile = ".history.jsonl"
 
 // historyEntry is a line of HistoryFile. It has the summary of a drill or of a rehearsal.
 type historyEntry struct {
-	Directory string             `json:"directory,omitempty"` // its name; "": the run ended without a result
+	Directory string             `json:"directory,omitempty"` // its name; "": a run of an earlier release ended without a result
 	Drill     *reports.Report    `json:"drill,omitempty"`
 	Rehearsal *reports.Rehearsal `json:"rehearsal,omitempty"`
 
 	home string // the directory of its file
 }
 
-// AddDrill adds a drill to the history in dir. A drill without a result has no Directory.
+// AddDrill adds a drill to the history in dir.
 func AddDrill(dir string, r reports.Report) error {
-	entry := historyEntry{Drill: &reports.Report{
+	entry := historyEntry{Directory: filepath.Base(r.Directory), Drill: &reports.Report{
 		Drill: r.Drill, Scenario: r.Scenario, Runtime: r.Runtime, Started: r.Started, Verdict: r.Verdict, Cluster: r.Cluster,
 		Victims: r.Victims, Occurrence: r.Occurrence, Inputs: r.Inputs, Batch: r.Batch, RealHosts: r.RealHosts,
 	}}
@@ -42,13 +42,10 @@ func AddDrill(dir string, r reports.Report) error {
 	if r.GameDay != nil {
 		entry.Drill.GameDay = &reports.GameDay{}
 	}
-	if r.Directory != "" {
-		entry.Directory = filepath.Base(r.Directory)
-	}
 	return entry.appendTo(dir)
 }
 
-// AddRehearsal adds a rehearsal to the history in dir. name is that of its directory, or "" if it has no result.
+// AddRehearsal adds a rehearsal to the history in dir. name is that of its directory.
 func AddRehearsal(dir, name string, r reports.Rehearsal) error {
 	summary := &reports.Rehearsal{ID: r.ID, Started: r.Started, Verdict: r.Verdict, Source: r.Source, PlanInputs: r.PlanInputs}
 	for _, f := range r.Findings {

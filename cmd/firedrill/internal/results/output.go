@@ -5,15 +5,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/clusterdiff"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/outfile"
 )
-
-// outputStart matches what firedrill writes as JSON, JUnit XML, metrics and HTML.
-var outputStart = lazyregexp.New(`\A(?s:` +
-	`\{\s*"schema": ?\d+,.*"(firedrill_version|verdict)":` +
-	`|<\?xml [^>]*>\s*<testsuites[^>]*>\s*<testsuite name="firedrill` +
-	`|# HELP firedrill_` +
-	`|\s*<!DOCTYPE html>.*<div class="masthead"><b>firedrill</b>)`)
 
 // Journal is the file that lists the results of the last command in a directory.
 const Journal = ".latest-command.json"
@@ -22,11 +15,11 @@ const Journal = ".latest-command.json"
 // runbook, but is not one of its inputs.
 func IsOutput(name string, start []byte) bool {
 	name = path.Base(name)
-	if slices.Contains([]string{HistoryFile, Journal, clusterdiff.File}, name) || artifactName.MatchString(name) {
+	if slices.Contains([]string{HistoryFile, Journal, clusterdiff.File}, name) || artifactName.MatchString(name) || attemptName.MatchString(name) {
 		return true
 	}
-	if len(start) == 0 { // a shell creates the file before the command writes it
-		return slices.Contains([]string{".html", ".json", ".xml", ".prom"}, path.Ext(name))
+	if len(start) == 0 { // an output is empty while its command runs
+		return slices.Contains([]string{".html", ".json", ".jsonl", ".xml", ".prom", ".csv"}, path.Ext(name))
 	}
-	return outputStart.Match(start)
+	return outfile.IsOwn(start)
 }

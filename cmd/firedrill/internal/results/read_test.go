@@ -34,7 +34,7 @@ func TestEveryLocationIsRead(t *testing.T) {
 	for path, text := range map[string]string{
 		"file.json": report("file"), "runs/week/1/report.json": report("directory"), "s3://results/job/0.json": report("bucket"), "s3://results/job/0.html": "<p>",
 	} {
-		if err := (outfile.File{Path: path}).WriteString(text); err != nil {
+		if err := (outfile.File{Path: path}).Edit(func(string) (string, error) { return text, nil }); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -21,10 +21,12 @@ func (s *Status) lastDiff() (last clusterdiff.Result) {
 	return last
 }
 
-func (s *Status) clusterDiffRow() Row { return s.rowOfDiff(s.lastDiff()) }
+func (s *Status) clusterDiffRow() Row {
+	return s.withAttempts(s.rowOfDiff(s.lastDiff()), s.plan.Cluster.Subject)
+}
 
 func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
-	row := Row{Name: "cluster diff", Time: last.Time}
+	row := Row{Name: results.ClusterDiffRow, Time: last.Time}
 	switch last.Verdict {
 	case "":
 		row.State = NeverRun

@@ -14,6 +14,8 @@
 // and `policy` must also repeat its `exclude`, `base-image`, `no-user-namespace` and `kubernetes-bin`. A failed rehearsal counts
 // whatever its flags, because the backups change daily.
 //
+// An attempt without a result withdraws the pass of its row whatever its flags, because its file has no checksums.
+//
 // An archive may have 8 GiB of results. Files from --json or --report work too. They have no evidence, so the status says that it
 // assumes them to be unaltered.
 //

@@ -45,10 +45,10 @@ func titleOf(r *reports.Report) string {
 	return render.Outcome{Scenario: r.Scenario, Report: *r}.Title()
 }
 
-// drillRequirements returns a requirement for each planned drill. A drill that did not complete, as after Ctrl-C, is left out.
+// drillRequirements returns a requirement for each planned drill.
 func (s *Status) drillRequirements() (all []*requirement) {
 	runs := map[drillKey][]*results.Run{}
-	for _, run := range s.newestFirst(func(run *results.Run) bool { return s.plan.owns(run.Drill) && run.Absence != results.Unfinished }) {
+	for _, run := range s.newestFirst(func(run *results.Run) bool { return s.plan.owns(run.Drill) }) {
 		key := keyOf(run.Drill)
 		runs[key] = append(runs[key], run)
 	}
@@ -71,7 +71,7 @@ func (s *Status) drillRow(planned reports.Report, row Row, gaps []gap) Row {
 	row.Name = titleOf(&planned)
 	row.Disaster = planned.Scenario
 	row.Runbook = planned.Inputs.Runbook
-	return row
+	return s.withAttempts(row, s.plan.Cluster.Subject)
 }
 
 // AddRunbookChecksums gives each drill's row the checksum of today's runbook, as its run has stored it. Without such a run, it

@@ -70,7 +70,7 @@ func gapRow(gaps ...gap) Row {
 // missingRuns returns the runs without a result that no other result has superseded. The oldest is first.
 func (s *Status) missingRuns(gaps []gap) (rows []Row) {
 	for _, run := range s.stored.Runs {
-		if run.Absence == "" || (run.Absence == results.Unfinished && run.Drill != nil) {
+		if run.Absence == "" {
 			continue
 		}
 		switch settled, _ := s.settlement(run); {
@@ -89,6 +89,7 @@ func (s *Status) missingRuns(gaps []gap) (rows []Row) {
 			rows = append(rows, gapRow(g))
 		}
 	}
+	rows = append(rows, s.MissingRuns...) // the attempts
 	slices.SortStableFunc(rows, func(a, b Row) int { return a.Time.Compare(b.Time) })
 	return rows
 }
@@ -96,7 +97,7 @@ func (s *Status) missingRuns(gaps []gap) (rows []Row) {
 // addSkippedDrills accounts for the directories without a readable result that may hold the last run of a planned drill.
 func (s *Status) addSkippedDrills() {
 	for _, dir := range s.stored.Unfinished {
-		if slices.ContainsFunc(s.Drills, func(row Row) bool { return row.mayBeReplacedBy(dir) }) {
+		if slices.ContainsFunc(s.Drills, func(row Row) bool { return row.State != Missing && row.mayBeReplacedBy(dir) }) {
 			s.Unfinished = append(s.Unfinished, dir)
 		}
 	}

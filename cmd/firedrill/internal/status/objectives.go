@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// sweepRequirement has the sweeps of the plan's cluster. An interrupted sweep counts only if it has already failed.
+// sweepRequirement has the sweeps of the plan's cluster. An unfinished sweep is a result only if it has already failed.
 func (s *Status) sweepRequirement() *requirement {
 	isOfPlan := func(run *results.Run) bool {
 		r := run.Sweep
@@ -49,7 +49,8 @@ func (s *Status) restoreTimeRow(q *requirement) Row {
 	if row.State == NeverRun || row.State == Changed || row.State == Expired {
 		row = s.withDrillTime(row)
 	}
-	row.Name = "restore time"
+	row.Name = results.RestoreTimeRow
+	row = s.withUnfinishedSweeps(s.withAttempts(row, s.plan.Cluster.Subject))
 	row.Ignored = !s.plan.needsRestoreTime() && row.State != Failed && row.State != Passed
 	if row.State == NeverRun || row.State == Changed {
 		row.Advice = s.plan.sizeAdvice()

@@ -46,11 +46,11 @@ func (p *Plan) isOfNeighbour(run *results.Run) bool {
 
 func (s *Status) rehearsalRow(q *requirement) Row {
 	row := q.decision
-	row.Name = "rehearsal"
+	row.Name = results.RehearsalRow
 	if s.plan.Backups.Path == "" && row.State != Failed {
 		row.Detail = "no backup of this cluster is known; add `backups` to the plan"
 	}
-	return row
+	return s.withAttempts(row, s.plan.Backups.Subject)
 }
 
 func (s *Status) assessRehearsal(run *results.Run) Row {

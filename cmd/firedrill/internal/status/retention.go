@@ -33,7 +33,7 @@ func FailedWithRetention(stored *results.Collection) (titles []string) {
 	type key struct{ title, cluster string }
 	runs := map[key][]*results.Run{}
 	for _, run := range slices.Backward(stored.Runs) {
-		if r := run.Drill; r != nil && r.Batch != nil && r.Batch.Plan != "" && run.Absence != results.Unfinished {
+		if r := run.Drill; r != nil && r.Batch != nil && r.Batch.Plan != "" {
 			drill := key{title: titleOf(r), cluster: r.Batch.Cluster}
 			runs[drill] = append(runs[drill], run)
 		}

@@ -2,7 +2,6 @@ package sweeprun
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/salts"
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/status"
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -26,18 +26,20 @@ import (
 
 // Sweep runs the series of drills that measures one backup policy. Call Choose before any other method.
 type Sweep struct {
-	Plan         policy.Plan
-	Snapshot     *Snapshot // nil if the data is generated
-	Hosts        runtimes.Options
-	EtcdArgs     []string
-	KeepBackups  bool   // leave the drills' backups in the policy's store
-	Version      string // firedrill's version
-	Dir          string
-	Stored       *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
-	PlanInputs   *reports.PlanInputs // nil: it does not measure the runbook of a plan
-	HasSameFiles func() bool         // reports whether the files are still those of PlanInputs
-	Salts        salts.Known         // compare the checksums of Stored
-	AddSalt      func(string) string // prepares a plain checksum to be stored
+	Plan        policy.Plan
+	Snapshot    *Snapshot // nil if the data is generated
+	Hosts       runtimes.Options
+	EtcdArgs    []string
+	KeepBackups bool   // leave the drills' backups in the policy's store
+	Version     string // firedrill's version
+	Dir         string
+	Stored      *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep
+	PlanInputs  *reports.PlanInputs // nil: it does not measure the runbook of a plan
+	// Inputs reads the plain checksums of the inputs that are not in Plan, by their keys. All drills must have the same.
+	Inputs  func() (map[string]string, error)
+	Opened  func() error        // is called once Dir has the sweep, before the first drill
+	Salts   salts.Known         // compare the checksums of Stored
+	AddSalt func(string) string // prepares a plain checksum to be stored
 
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
@@ -66,21 +68,28 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 	if s.Stored != nil {
 		open = sweep.Resume
 	}
-	checksum, err := s.runbookChecksum()
+	inputs, err := s.Inputs()
+	if err != nil {
+		return nil, err
+	}
+	checksums, err := s.storedChecksums(inputs)
 	if err != nil {
 		return nil, err
 	}
 	book, err := open(s.Dir, policy.Result{
-		Firedrill: s.versions(), Started: time.Now().UTC().Truncate(time.Second), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
+		Firedrill: s.versions(), Started: time.Now().UTC(), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.storedArguments("--etcd-arg"),
 		Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
-		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksum, OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
-		PlanInputs: s.PlanInputs,
+		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksums[status.RunbookKey], OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
+		PlanInputs: s.PlanInputs, Checksums: checksums,
 	})
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(s.datasetsDir()), book.Close()) }()
+	if err := s.Opened(); err != nil {
+		return nil, err
+	}
 	if err := s.checkDiskSpace(ctx, rt); err != nil {
 		return nil, err
 	}
@@ -91,23 +100,13 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, hint.Add(err, "%s resumes the sweep", resume)
 	}
 	result, err := book.Run(ctx, func(ctx context.Context, p policy.Point, _ int, seed int64) (reports.Report, error) {
-		if err := s.noteChangedFiles(book); err != nil {
+		if err := s.checkUnchanged(inputs); err != nil {
 			return reports.Report{}, err
 		}
 		return s.runDrill(ctx, rt, p, seed)
 	}, s.say)
 	s.replaceLine("")
 	return &result, hint.Add(err, "the results so far are saved: %s resumes the sweep", resume)
-}
-
-// noteChangedFiles is called before each drill, which reads the files again. A sweep that measured two versions proves neither.
-func (s *Sweep) noteChangedFiles(book *sweep.Book) error {
-	if s.PlanInputs == nil || s.HasSameFiles() {
-		return nil
-	}
-	s.Console.Say("warning: a file of the runbook or the cluster has changed, so `firedrill status` will not count this sweep as a pass")
-	s.PlanInputs = nil
-	return book.DropPlanInputs()
 }
 
 // StoredPlan returns the plan as sweep.json has it. A resumed sweep keeps its stored variables and input, which CheckResumed
@@ -138,26 +137,6 @@ func (s *Sweep) versions() string {
 	s.Console.Say("warning: this sweep was started by firedrill %s and resumed by %s; "+
 		"the result includes runs from both versions", harness.Printable(stored), s.Version)
 	return stored + ", " + s.Version
-}
-
-// runbookChecksum returns the checksum of the runbook's file, or "" without a runbook.
-func (s *Sweep) runbookChecksum() (string, error) {
-	if s.Plan.Sweep.Runbook.File == "" {
-		return "", nil
-	}
-	text, err := os.ReadFile(s.Plan.Sweep.Runbook.File)
-	if err != nil {
-		return "", fmt.Errorf("read the runbook: %w", err)
-	}
-	checksum := fmt.Sprintf("%x", sha256.Sum256(text))
-	switch {
-	case s.Stored == nil:
-	case s.Salts.IsForeign(s.Stored.RunbookSHA256):
-		return "", hint.Add(fmt.Errorf("the sweep in %s cannot be resumed, because %s", s.Dir, salts.ForeignProblem), salts.ForeignAdvice)
-	case s.Salts.Same(s.Stored.RunbookSHA256, checksum):
-		return s.Stored.RunbookSHA256, nil
-	}
-	return s.AddSalt(checksum), nil
 }
 
 // say prints a progress line that later output does not overwrite.

@@ -28,6 +28,7 @@ type DiffOptions struct {
 
 	DryRun, Verbose bool // DryRun only lists the commands; Verbose passes each one to Progress
 	Progress        func(line string)
+	Begin           func() error // is called before the first node is read; may be nil
 }
 
 // Side is "nodes" or "directory".
@@ -72,6 +73,11 @@ func Diff(ctx context.Context, o DiffOptions) (Report, error) {
 	}
 	if o.DryRun {
 		return Report{Commands: plan(c.plannedTargets(), "compare the nodes with "+words.Quote(o.Dir))}, nil
+	}
+	if o.Begin != nil {
+		if err := o.Begin(); err != nil {
+			return Report{}, err
+		}
 	}
 	if err := c.readNodes(ctx); err != nil {
 		return Report{}, err

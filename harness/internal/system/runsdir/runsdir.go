@@ -18,7 +18,7 @@ const (
 )
 
 // ownEntry matches the names that firedrill creates in Default.
-var ownEntry = lazyregexp.New(`^(\d{8}-\d{6}-.+|latest|\.latest-.+|\.history\.jsonl|\.cluster-diff\.json|\.gitignore)$`)
+var ownEntry = lazyregexp.New(`^(\d{8}-\d{6}[-.].+|latest|\.latest-.+|\.history\.jsonl|\.cluster-diff\.json|\.gitignore)$`)
 
 // Make creates a directory for evidence, with mode 0700, and makes git ignore it. It leaves an existing directory as it is,
 // because that may be the user's, unless it is Default and has only evidence. It never changes an existing .gitignore.
