@@ -27,7 +27,7 @@ var rehearsalSchema []byte
 func RehearsalSchema() []byte { return rehearsalSchema }
 
 // Rehearsal is the result of restoring one snapshot into a temporary cluster. Values that were not observed are omitted, never
-// 0. It contains no etcd keys or values, only common key prefixes.
+// 0. It contains no etcd keys or values.
 type Rehearsal struct {
 	Schema      int             `json:"schema"`
 	Kind        string          `json:"kind"` // RehearsalKind, so that documents can be told apart
@@ -48,7 +48,7 @@ type Rehearsal struct {
 	Hosts    []RehearsedHost `json:"hosts"`
 	Cluster  string          `json:"cluster_id,omitempty"` // the temporary cluster's ID in hex, if all members reported one
 	Keys     *int64          `json:"keys,omitempty"`       // at the snapshot's revision
-	Census   *Census         `json:"census,omitempty"`     // absent if it was not wanted or could not be taken
+	Census   *Census         `json:"census,omitempty"`     // absent if it could not be taken
 	// OnlyEvents is set if the snapshot has Events of Kubernetes and no other data.
 	OnlyEvents bool `json:"only_events,omitempty"`
 	// Encryption lists the keys needed to read values that a Kubernetes API server encrypted.
@@ -160,11 +160,11 @@ type RehearsedHost struct {
 	Problem  string `json:"problem,omitempty"`
 }
 
-// Census counts keys by prefix. Prefixes end at a "/", and are made as long as possible within a limit of about twenty rows.
+// Census counts the keys.
 type Census struct {
 	Keys     int64       `json:"keys"`
-	Bytes    int64       `json:"bytes"` // of keys and values
-	Prefixes []CensusRow `json:"prefixes"`
+	Bytes    int64       `json:"bytes"`             // of keys and values
+	Prefixes []CensusRow `json:"prefixes,omitzero"` // only in reports of earlier releases, and never rendered
 }
 
 // CensusRow counts the keys with one prefix, excluding keys that are counted under a longer prefix.

@@ -154,7 +154,7 @@ func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
-	return config.RefuseEmpty(c)
+	return config.CheckValues(c)
 }
 
 // isDefault reports whether a variable or the configuration file has set a flag, such as "--runtime".

@@ -186,16 +186,15 @@ func TestARehearsalWithoutAPlanStoresNothing(t *testing.T) {
 }
 
 func TestAPlansRehearsalsReachTheRecord(t *testing.T) {
-	const prefix = "/private-prefix/"
 	p := newPlanApp(t)
 	verdict := harness.Violated
 	p.rehearse = func(_ context.Context, _ harness.Runtime, o rehearse.Options) (reports.Rehearsal, error) {
 		return reports.Rehearsal{
 			Schema: 1, Kind: reports.RehearsalKind, ID: verdict.String(), Started: time.Now(), Verdict: verdict, Limits: o.Limits(),
-			Source: reports.RehearsedSource{Location: "night.db"}, Census: &reports.Census{Prefixes: []reports.CensusRow{{Prefix: prefix}}},
+			Source: reports.RehearsedSource{Location: "night.db"},
 		}, nil
 	}
-	p.call("rehearse --json", exitViolated, prefix)
+	p.call("rehearse --json", exitViolated, "night.db")
 	p.expectCheck(t, defaultRunsDir, exitViolated, "night.db")
 	p.call("report record firedrill-runs", exitHeld, "1 restore test", "<td>open</td>")
 
@@ -206,9 +205,6 @@ func TestAPlansRehearsalsReachTheRecord(t *testing.T) {
 
 	files, _ := filepath.Glob("firedrill-runs/*/*.json")
 	p.same("stored reports", len(files), "2")
-	for _, file := range append(files, "firedrill-runs/.latest-command.json") {
-		p.same(file+" has a key prefix", strings.Contains(fileText(t, file), prefix), "false")
-	}
 	expectTexts(t, fileText(t, "firedrill-runs/.gitignore"), "*")
 
 	p.rehearse = func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error) {

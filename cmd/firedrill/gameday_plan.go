@@ -63,7 +63,10 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 
 	if documented.Scenario.Recover != nil && errors.Is(a.validate(documented.Scenario, documented.Options), drill.ErrUnsuited) {
 		// Most documented procedures do not run in system containers. The team then has no comparison.
-		documented.Scenario = documented.Scenario.Changed(func(sc *harness.Scenario) { sc.NeedsRecovery, sc.Recover = true, nil })
+		documented.Scenario = documented.Scenario.Changed(func(sc *harness.Scenario) {
+			sc.NeedsRecovery = true
+			sc.Recover = nil
+		})
 	}
 
 	game := team.Options.GameDay

@@ -39,7 +39,6 @@ func (a *app) beginStoredRehearsal(backups string) (store func(reports.Rehearsal
 	journal.ExpectUnlistedRun()
 
 	return func(report reports.Rehearsal) {
-		report.Census = nil // CI jobs publish firedrill-runs, and key prefixes are the user's data
 		name := time.Now().Format(batch.StampLayout) + results.RehearsalInfix + report.ID
 		err := rehearse.Store(filepath.Join(defaultRunsDir, name, results.Rehearsal), report)
 		if err == nil {

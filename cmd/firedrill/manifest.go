@@ -267,7 +267,7 @@ func (a *app) parsed(c *cobra.Command, args []string) ([]string, error) {
 	if c.Flags().Changed("plan") {
 		return nil, hint.Add(errors.New("--plan is not supported, because the plan file is not available in the job's pod"), "pass the plan's keys as flags")
 	}
-	return c.Flags().Args(), config.RefuseEmpty(c)
+	return c.Flags().Args(), config.CheckValues(c)
 }
 
 func (a *app) printManifest(name string, values any) error {

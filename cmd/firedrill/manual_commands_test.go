@@ -170,7 +170,7 @@ func parseCallFlags(c *cobra.Command, args []string, complete bool) error {
 	if _, lacksValue := errors.AsType[*pflag.ValueRequiredError](err); lacksValue && !complete {
 		return nil
 	}
-	return errors.Join(err, config.RefuseEmpty(c))
+	return errors.Join(err, config.CheckValues(c))
 }
 
 // amongCompletions returns an error for a value that is no placeholder, and that the shell would not complete.

@@ -70,7 +70,7 @@ func TestPolicyMeasuresTheUsersSnapshot(t *testing.T) {
 	backup := fileText(t, "sample-backup.db")
 	writeInput(t, "nightly/monday.db", backup)
 	p.call("policy --preload-from nightly --out own", exitHeld, "monday.db")
-	if o := p.jobs[0].Options; o.PreloadFrom != "nightly/monday.db" || o.PreloadInfo != nil || o.Warn == nil {
+	if o := p.jobs[0].Options; o.PreloadFrom != "nightly/monday.db" || o.PreloadInfo != nil {
 		t.Errorf("got the snapshot %q with the description %v, want the chosen file, treated as the user's data", o.PreloadFrom, o.PreloadInfo)
 	}
 	p.same("the size", int(stored(t, "own").Sweep.Sizes[0]), fmt.Sprint(len(backup)))

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -129,6 +130,22 @@ func (r *markedRun) podContainers() (all []runContainer) {
 		}
 	}
 	return all
+}
+
+// containersWithMarker returns the run's containers and volumes that have the marked value in a file.
+func (r *markedRun) containersWithMarker() (found []string) {
+	for _, id := range r.dockerObjects("container") {
+		if r.marker.isIn([]byte(r.docker("export", id))) {
+			found = append(found, id)
+		}
+	}
+	for _, volume := range r.dockerObjects("volume") {
+		mountPoint := strings.TrimSpace(r.docker("volume", "inspect", "--format={{.Mountpoint}}", volume))
+		if slices.ContainsFunc(filesBelow(mountPoint, 0), r.marker.isInFile) {
+			found = append(found, volume)
+		}
+	}
+	return found
 }
 
 // checkNothingIsLeft checks that the run has left nothing but its results.

@@ -25,9 +25,15 @@ func TestHostsOfASuspendedRunStopWithoutAVerdict(t *testing.T) {
 			r := lab.newRun(t, c)
 			r.start(endsHeld)
 			r.awaitPause()
+			if len(r.containersWithMarker()) == 0 {
+				t.Fatal("control: no running container has the marked value")
+			}
 
 			r.signal(syscall.SIGSTOP)
 			r.await("the hosts have stopped", func() (bool, string) { return noneActive(r.hostProcesses()) })
+			if left := r.containersWithMarker(); len(left) > 0 {
+				t.Errorf("the stopped containers %q have the marked value, want it erased", left)
+			}
 			r.signal(syscall.SIGCONT)
 
 			r.expectExit(exitBroke)
@@ -92,23 +98,14 @@ func TestAPIServerOfAKilledRunStops(t *testing.T) {
 	if os.Getenv("KUBEBUILDER_ASSETS") == "" {
 		t.Skip("KUBEBUILDER_ASSETS names no directory with Kubernetes' programs")
 	}
-	lab := newPrivacyLab(t)
+	r := newPrivacyLab(t).newRun(t, privacyCase{command: "rehearse", hosts: processHosts, script: "verify.sh"})
+	r.start(endsKilled, "--kubernetes", "--kubernetes-bin="+os.Getenv("KUBEBUILDER_ASSETS"))
+	r.awaitPause()
+	r.await("an API server runs", func() (bool, string) {
+		runs := slices.ContainsFunc(r.processes(), func(p runProcess) bool { return strings.Contains(p.command, "--etcd-servers") })
+		return runs, "no process has its flag --etcd-servers"
+	})
 
-	for _, c := range []privacyCase{
-		{command: "rehearse", hosts: processHosts, script: "verify.sh"},
-		{command: "run", hosts: processHosts, pausesAtBackup: true},
-	} {
-		t.Run(c.command, func(t *testing.T) {
-			r := lab.newRun(t, c)
-			r.start(endsKilled, "--kubernetes", "--kubernetes-bin="+os.Getenv("KUBEBUILDER_ASSETS"))
-			r.awaitPause()
-			r.await("an API server runs", func() (bool, string) {
-				runs := slices.ContainsFunc(r.processes(), func(p runProcess) bool { return strings.Contains(p.command, "--etcd-servers") })
-				return runs, "no process has its flag --etcd-servers"
-			})
-
-			r.end(endsKilled)
-			r.awaitNothingRuns()
-		})
-	}
+	r.end(endsKilled)
+	r.awaitNothingRuns()
 }

@@ -26,11 +26,7 @@ func (r *markedRun) checkListeners() {
 	r.t.Logf("listeners that this machine can address: %q %q", tcp, unix)
 	r.checkOwnerGetsMarker(tcp)
 
-	probe := accessProbe{Marker: r.marker, AsNobody: true, Timeout: probeTimeout, Sockets: unix}
-	if !r.exposed {
-		probe.Endpoints = tcp
-		probe.Writes = true
-	}
+	probe := accessProbe{Marker: r.marker, AsNobody: true, Timeout: probeTimeout, Sockets: unix, Endpoints: tcp, Writes: true}
 	for _, access := range probe.run(r.t) {
 		r.t.Errorf("listeners: another user %s %s, want a refusal", access.Kind, access.Target)
 	}

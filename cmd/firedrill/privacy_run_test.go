@@ -102,7 +102,7 @@ func (r *markedRun) arguments(ending runEnding) []string {
 	case r.command == "policy":
 		return append(drill, "--interval=5s", "--repeat=1", "--rate=40", "--csv=results/runs.csv", "--verbose", "--runbook="+r.writeScript(ending))
 	case r.script != "":
-		return append(drill, "data-lost", "--rate=40", "--allow-unsafe-runbook", "--runbook="+r.writeScript(ending))
+		return append(drill, "data-lost", "--rate=40", "--runbook="+r.writeScript(ending))
 	case ending == endsViolated: // this procedure hands out revisions twice, which is a hazard
 		return append(drill, "etcd-snapshot-restore-no-bump", "--strict")
 	}
@@ -237,15 +237,6 @@ func (r *markedRun) expectExit(want int) {
 	}
 	if got != want {
 		r.t.Errorf("exit code: got %d, want %d", got, want)
-	}
-}
-
-// runAgain rehearses the snapshot with the same TMPDIR. Unlike `firedrill clean`, that removes nothing of other tests.
-func (r *markedRun) runAgain() {
-	cmd := r.newCommand(slices.Concat([]string{"rehearse", r.snapshot, "--members=1"}, r.hostFlags)...)
-	output, err := cmd.CombinedOutput()
-	if err != nil && cmd.ProcessState.ExitCode() != exitInconclusive {
-		r.t.Errorf("the next run failed: %v\n%s", err, output)
 	}
 }
 

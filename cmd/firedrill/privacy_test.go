@@ -35,8 +35,6 @@ type privacyCase struct {
 	script string
 	// pausesAtBackup says that the drill waits before its strike instead, because its output is not read.
 	pausesAtBackup bool
-	// exposed says that firedrill cannot protect the ports. It must warn instead.
-	exposed bool
 	// quick are the endings that CI runs.
 	quick []runEnding
 }
@@ -44,8 +42,7 @@ type privacyCase struct {
 var privacyCases = []privacyCase{
 	{command: "rehearse", hosts: processHosts, script: "verify.sh", quick: []runEnding{endsViolated, endsKilled}},
 	{command: "rehearse", hosts: containerHosts, script: "verify.sh"},
-	{command: "run", hosts: processHosts, script: "restore.sh", exposed: true, quick: []runEnding{endsInterrupted}},
-	{command: "run", hosts: containerHosts, pausesAtBackup: true},
+	{command: "run", hosts: containerHosts, pausesAtBackup: true, quick: []runEnding{endsKilled}},
 	{command: "run", hosts: realHosts, script: "restore-by-ssh.sh"},
 	{command: "policy", hosts: realHosts, script: "restore-by-ssh.sh"},
 }
@@ -53,7 +50,6 @@ var privacyCases = []privacyCase{
 // privacyCasesOnPods share one Kubernetes node.
 var privacyCasesOnPods = []privacyCase{
 	{command: "rehearse", hosts: podHosts, script: "verify.sh"},
-	{command: "run", hosts: podHosts, script: "restore.sh", exposed: true},
 }
 
 // runEnding is the way in which a run ends.
@@ -73,13 +69,14 @@ func (c privacyCase) name(ending runEnding) string {
 }
 
 func (c privacyCase) needs(ending runEnding) []needs.Need {
-	switch {
-	case slices.Contains(c.quick, ending):
-		return []needs.Need{needs.Hosts}
-	case c.hosts == processHosts:
-		return []needs.Need{needs.Hosts, needs.Slow}
+	all := []needs.Need{needs.Docker}
+	if c.hosts == processHosts {
+		all = []needs.Need{needs.Hosts}
 	}
-	return []needs.Need{needs.Docker, needs.Slow}
+	if !slices.Contains(c.quick, ending) {
+		all = append(all, needs.Slow)
+	}
+	return all
 }
 
 func TestUserDataStaysPrivate(t *testing.T) {
@@ -110,7 +107,6 @@ func followMarkedSnapshot(r *markedRun, ending runEnding) {
 	r.start(ending)
 	r.awaitPause()
 
-	r.checkWarning()
 	r.checkListeners()
 	r.checkFilePermissions("while the data are served")
 
@@ -120,9 +116,6 @@ func followMarkedSnapshot(r *markedRun, ending runEnding) {
 	r.checkLog()
 	r.checkFilePermissions("after the run")
 
-	if ending == endsKilled {
-		r.runAgain()
-	}
 	r.checkNothingIsLeft()
 }
 
@@ -147,19 +140,6 @@ func (r *markedRun) end(ending runEnding) {
 		r.signal(syscall.SIGKILL)
 		r.log.resume()
 		r.expectExit(exitBySignal)
-	}
-}
-
-// checkWarning checks that exactly the exposed cases have warned, and that they did so before a host was up.
-func (r *markedRun) checkWarning() {
-	log := r.log.String()
-	before, _, warned := strings.Cut(log, "other users of this machine")
-
-	switch {
-	case warned != r.exposed:
-		r.t.Errorf("warning: firedrill has warned that other users can reach the data: got %t, want %t", warned, r.exposed)
-	case warned && strings.Contains(before, "host powered on"):
-		r.t.Error("warning: it came after a host had started, want it before")
 	}
 }
 

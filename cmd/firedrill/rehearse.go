@@ -95,7 +95,7 @@ type paths []string
 func (p *paths) String() string { return strings.Join(*p, " ") }
 func (*paths) Type() string     { return "list" }
 
-// GetSlice lets config.RefuseEmpty see each path.
+// GetSlice lets config.CheckValues see each path.
 func (p *paths) GetSlice() []string { return *p }
 
 // Replace lets a plan replace the paths of the configuration file.
@@ -127,7 +127,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			"restart of each host, of all hosts at once, and the loss of the leader. These tests do not count as restore time.\n\n" +
 			"--max-age checks the file's modification time, and the last renewal of a Kubernetes Lease in it. Without such Leases,\n" +
 			"a copy of an old backup looks new.\n\n" +
-			"Keys and values are never printed. --verbose and the reports list common key prefixes, unless you pass --no-keys.\n\n" +
+			"Keys, their prefixes and values are never printed.\n\n" +
 			"Exit codes: 0 all checks passed, 1 the backup is damaged, missing or fails a check, 2 inconclusive, 3 the backup could\n" +
 			"not be reached, or internal or usage error.",
 		Example: `  # Check the newest backup of your plan, or one snapshot
@@ -191,7 +191,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 
 	flagGroup(c, "Output")
 	o.addFiles(f)
-	f.BoolVar(&o.options.NoKeys, "no-keys", false, "omit key prefixes from the report")
+	f.BoolVar(&o.options.NoKeys, "no-keys", false, "name no Kubernetes resource in the checks and the notes")
 	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's full exit reason and the full last line of a failed --verify, "+
 		"even though they may contain the snapshot's data")
 	a.console.AddFormatFlags(c)

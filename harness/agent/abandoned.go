@@ -6,14 +6,16 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"syscall"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // stopIfAbandoned calls stop when the harness has stopped sending heartbeats, unless the host is to be kept after the drill. It
-// returns no later than when the agent is closed.
+// first erases a host that has a user's data. It returns no later than when the agent is closed.
 func (a *Agent) stopIfAbandoned(stop func()) {
 	expired := a.watchdog.Wait(a.power)
 	if !expired || watchdog.IsKept() {
@@ -25,7 +27,29 @@ func (a *Agent) stopIfAbandoned(stop func()) {
 		_ = mux.Close() // it always succeeds
 	}
 	fmt.Fprintf(os.Stderr, "firedrill agent: stopping %s, because firedrill has sent no heartbeat for %v\n", a.opt.Host, watchdog.Timeout)
+	if watchdog.MustErase() {
+		a.erase()
+	}
 	stop()
+}
+
+// erasing is held while the agent erases its host, which it must finish before it exits.
+var erasing sync.Mutex
+
+// erase kills all other processes of a container or a pod, and removes its files. Nobody is left to be told of an error.
+func (a *Agent) erase() {
+	erasing.Lock()
+	defer erasing.Unlock()
+	if d := a.faultable.disk.Load(); d != nil { // its files can be reached only while its server runs
+		_ = d.Set(harness.DiskFault{})
+		_ = watchdog.Erase(a.faultable.dir)
+		_ = d.Sync()
+	}
+	for range 2 { // a supervisor may restart etcd until its files are gone
+		_ = syscall.Kill(-1, syscall.SIGKILL)
+		_ = watchdog.Erase("/", "usr") // removing all of Debian's files can take minutes
+		_ = watchdog.Erase("/usr/local")
+	}
 }
 
 // checkStartedByBoot returns an error unless a system container started this process at boot. It guards stopRealHost, which

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
@@ -27,6 +28,7 @@ type Hosts[P any] struct {
 	taken  int // number of places allocated so far
 
 	impairments impairments
+	erasing     bool // see EraseIfAbandoned
 }
 
 // slot holds the place and the current host for one name. Its mutex is held during provisioning.
@@ -35,6 +37,10 @@ type slot[P any] struct {
 	mu    sync.Mutex
 	host  *Host // nil until a host has started
 }
+
+// EraseIfAbandoned makes each host erase its disk when its watchdog stops it. Call it before Provision, and only for hosts that
+// are containers or pods.
+func (r *Hosts[P]) EraseIfAbandoned() { r.erasing = true }
 
 // Provision creates a host. If the name is new, it calls find with the number of places allocated so far to allocate another;
 // calls to find are serialized. build must return a running host, or clean up after its failure. Provision fails if a host with
@@ -73,6 +79,11 @@ func (r *Hosts[P]) provision(ctx context.Context, name string, find func(int) (P
 	if host.spec.Faultable != (harness.Faultable{}) {
 		host.rack = &r.impairments
 		if err := host.Heal(ctx); err != nil { // sends all current addresses and faults to every host
+			return nil, errors.Join(err, host.Destroy(context.WithoutCancel(ctx)))
+		}
+	}
+	if r.erasing {
+		if err := watchdog.MarkForErasure(ctx, host); err != nil {
 			return nil, errors.Join(err, host.Destroy(context.WithoutCancel(ctx)))
 		}
 	}

@@ -165,6 +165,7 @@ func inheritedDisk() (*disk.Disk, error) {
 		for hangUp := []unix.PollFd{{Fd: 4}}; hangUp[0].Revents == 0; {
 			_, _ = unix.Poll(hangUp, -1) // it fails when a signal arrives
 		}
+		erasing.Lock() // it is never unlocked, because the process ends
 		os.Exit(exitStatus(errors.New("the FUSE server exited")))
 	}()
 	return disk.Connect(os.NewFile(3, "requests"), os.NewFile(4, "answers")), nil

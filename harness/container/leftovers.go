@@ -4,12 +4,36 @@ package container
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
+
+const cleaner owner.Cleaner = "containers"
+
+// Main runs the watchdog that removes the containers of a killed run with a user's snapshot, if args, the full command line, select
+// it. It never returns then, and otherwise returns false. Without this call at the start of main, a host that is off keeps its data.
+func Main(args []string) (ran bool) {
+	cleaner.Main(args, func(ctx context.Context, _, killed string) error {
+		e, err := connect(ctx, connectTimeout)
+		if err != nil {
+			return err
+		}
+		_, err = e.sweepDrills(ctx, func(drill string) bool { return drill == killed })
+		return errors.Join(err, e.close())
+	})
+	return false
+}
+
+// EraseIfAbandoned implements optional.ErasingRack. A process on this machine removes the containers, also those that are off.
+// The hosts' own watchdogs cover the case that it dies with this process.
+func (k *rack) EraseIfAbandoned() error {
+	k.hosts.EraseIfAbandoned()
+	return k.owner.CleanIfKilled(cleaner)
+}
 
 // RemoveKilled starts removing, in the background, the resources of killed drills that had the same user and TMPDIR. It returns
 // up to two messages: one lists those resources, and the other lists possible leftovers that require `firedrill clean`.

@@ -62,3 +62,6 @@ func (Options) Inspect(context.Context, *layout.Cluster, func(realhost.Images)) 
 
 // Supports returns nil, because New already reports that this platform is unsupported.
 func Supports(harness.Faultable) error { return nil }
+
+// Main does nothing, because this system has no hosts in containers.
+func Main([]string) (ran bool) { return false }

@@ -75,11 +75,8 @@ func (k *realRack) Exposure(ctx context.Context) error {
 	return k.rack.Exposure(ctx)
 }
 
-// newForwarder returns the forwarder for one of the rack's hosts. If the kernel cannot tell users apart, the forwarder
-// accepts all of them, and Exposure reports that.
-func (k *rack) newForwarder() *forwarder {
-	return &forwarder{ownUserOnly: k.private && socketowner.Check() == nil}
-}
+// newForwarder returns the forwarder for one of the rack's hosts.
+func (k *rack) newForwarder() *forwarder { return &forwarder{ownUserOnly: k.private} }
 
 // privateMachine is a plain host (not a system container) in a private rack. Clients reach its etcd through a forwarder.
 type privateMachine struct {

@@ -8,67 +8,93 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 )
 
-// guardedRuntime wraps the runtime of a drill that starts from the user's snapshot. It isolates the hosts from other users of
-// this machine if possible, and warns otherwise. It does not fail in that case, to stay compatible with earlier releases.
-type guardedRuntime struct {
-	runtime harness.Runtime
-	plan    *plan
-	warn    func(text string)
+// exposed returns the refusal of a drill that cannot protect the user's snapshot. The reason's hint names the safe alternative.
+func exposed(reason error) error {
+	return refusal.Of(fmt.Errorf("other users could read the data of --preload-from, because %w", reason), "preload-from")
+}
+
+// checkExposure returns an error if the plan would expose the user's snapshot on any runtime.
+func (p *plan) checkExposure(o Options) error {
+	switch {
+	case !o.hasUserData():
+	case o.Kubernetes:
+		return refusal.Of(hint.Add(errors.New("a drill's Kubernetes cannot start from a snapshot, because it would act on its objects and call its webhooks"),
+			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
+	case p.recoversFromThisMachine():
+		return exposed(hint.Add(errors.New("the recovery runs on this machine, and needs open ports"), "pass --cluster to run it in system containers"))
+	}
+	return nil
+}
+
+// needsPrivateRack reports whether only the hosts' network can protect the user's snapshot.
+func (p *plan) needsPrivateRack(o Options) bool { return o.hasUserData() && !p.requiresCertificates() }
+
+// checkRuntimeProtects returns an error if the drill needs a private rack, and the runtime has none.
+func (p *plan) checkRuntimeProtects(rt harness.Runtime, o Options) error {
+	if _, ok := rt.(optional.PrivateRuntime); ok || !p.needsPrivateRack(o) {
+		return nil
+	}
+	reason := fmt.Errorf("the hosts of the %s runtime have no private network, and etcd accepts clients without a certificate", rt.Name())
+	return &unsuitedError{scenario: p.scenario.Name, reason: exposed(hint.Add(reason, "use --runtime container, or check the snapshot with firedrill rehearse"))}
 }
 
 // guard wraps rt with the isolation that a user's snapshot or invited players require.
 func (d *drill) guard(rt harness.Runtime) harness.Runtime {
-	warn := d.opts.Warn
-	if warn == nil {
-		warn = func(text string) { d.recorder.Say(harness.WarningEvent, "", "%s", text) }
-	}
 	if d.opts.hasUserData() {
-		rt = guardedRuntime{runtime: rt, plan: &d.plan, warn: warn}
+		rt = guardedRuntime{runtime: rt, private: d.plan.needsPrivateRack(d.opts), erases: d.opts.protectsData()}
 	}
 	if g := d.opts.GameDay; g != nil && len(g.Invited) > 0 {
+		warn := d.opts.Warn
+		if warn == nil {
+			warn = func(text string) { d.recorder.Say(harness.WarningEvent, "", "%s", text) }
+		}
 		rt = guestRuntime{runtime: rt, warn: warn}
 	}
 	return rt
 }
 
+// guardedRuntime wraps the runtime of a drill that starts from the user's snapshot.
+type guardedRuntime struct {
+	runtime harness.Runtime
+	private bool // the runtime is an optional.PrivateRuntime, and must build a private rack
+	erases  bool // the hosts must not keep the data if firedrill dies
+}
+
 func (g guardedRuntime) Name() string { return g.runtime.Name() }
 
-// Build prepares a harness.Rack without starting hosts, so any warning appears before the data is exposed.
-func (g guardedRuntime) Build(ctx context.Context, drill string) (harness.Rack, error) {
-	if g.plan.requiresCertificates() {
-		return g.runtime.Build(ctx, drill)
+// Build prepares a harness.Rack without hosts, and fails if that cannot protect the data.
+func (g guardedRuntime) Build(ctx context.Context, drill string) (rack harness.Rack, err error) {
+	if g.private {
+		rack, err = g.runtime.(optional.PrivateRuntime).BuildPrivate(ctx, drill)
+	} else {
+		rack, err = g.runtime.Build(ctx, drill)
 	}
-
-	if g.plan.recoversFromThisMachine() {
-		reason := errors.New("the runbook runs on this machine, and may connect to any address of the hosts")
-		g.report(hint.Add(reason, "pass --cluster to run the runbook in system containers"))
-		return g.runtime.Build(ctx, drill)
-	}
-
-	private, ok := g.runtime.(optional.PrivateRuntime)
-	if !ok {
-		reason := fmt.Errorf("the hosts of the %s runtime have no private network, and etcd accepts clients without a certificate", g.Name())
-		g.report(hint.Add(reason, "use --runtime container, or check the snapshot with firedrill rehearse"))
-		return g.runtime.Build(ctx, drill)
-	}
-
-	rack, err := private.BuildPrivate(ctx, drill)
 	if err != nil {
 		return nil, err
 	}
-	if reason := rack.Exposure(ctx); reason != nil && ctx.Err() == nil {
-		g.report(reason)
+	if err := g.protect(ctx, rack); err != nil {
+		closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), hostsDeadline)
+		defer cancel()
+		return nil, errors.Join(err, rack.Close(closing, false))
 	}
 	return rack, nil
 }
 
-// report warns that the data is exposed for this reason. The reason's hint names the safe alternative.
-func (g guardedRuntime) report(reason error) {
-	who := "other users of this machine"
-	if g.Name() == "kubernetes" {
-		who = "other Pods and other users of this machine"
+func (g guardedRuntime) protect(ctx context.Context, rack harness.Rack) error {
+	if g.private {
+		reason := rack.(optional.PrivateRack).Exposure(ctx)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if reason != nil {
+			return exposed(reason)
+		}
 	}
-	g.warn(fmt.Sprintf("%s can read and change the data of --preload-from while the hosts run, because %v", who, reason))
+	if g.erases {
+		return optional.EraseIfAbandoned(rack)
+	}
+	return nil
 }

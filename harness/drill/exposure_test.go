@@ -1,8 +1,10 @@
 package drill
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -33,7 +35,9 @@ func (r closedRuntime) BuildPrivate(context.Context, string) (optional.PrivateRa
 
 func (r closedRuntime) Exposure(context.Context) error { return r.exposure }
 
-func TestUserDataGetsAPrivateRackOrAWarning(t *testing.T) {
+func (closedRuntime) Close(context.Context, bool) error { return nil }
+
+func TestUserDataIsProtectedOrTheDrillIsRefused(t *testing.T) {
 	withTLS := harness.Scenario{Given: harness.ClusterSpec{TLS: harness.TLSFiles{CA: "/ca.crt"}}}
 	processes := openRuntime{name: "process"}
 
@@ -41,32 +45,42 @@ func TestUserDataGetsAPrivateRackOrAWarning(t *testing.T) {
 		plan    plan
 		runtime harness.Runtime
 		private bool
-		warning string
+		refusal string
 	}{
 		"containers":                 {runtime: closedRuntime{}, private: true},
 		"a runbook on real hosts":    {plan: plan{kind: byRunbook, layout: &layout.Cluster{}}, runtime: closedRuntime{}, private: true},
-		"a runbook on this machine":  {plan: plan{kind: byRunbook}, runtime: closedRuntime{}, warning: "hint: pass --cluster to run the runbook in system containers"},
-		"an engine that is too old":  {runtime: closedRuntime{exposure: errors.New("it is old")}, private: true, warning: "because it is old"},
-		"processes":                  {runtime: processes, warning: "hint: use --runtime container"},
-		"pods":                       {runtime: openRuntime{name: "kubernetes"}, warning: "other Pods"},
+		"a runbook on this machine":  {plan: plan{kind: byRunbook}, runtime: closedRuntime{}, refusal: "hint: pass --cluster"},
+		"a team on this machine":     {plan: plan{kind: byTeam}, runtime: closedRuntime{}, refusal: "hint: pass --cluster"},
+		"an engine that is too old":  {runtime: closedRuntime{exposure: errors.New("it is old")}, refusal: "because it is old"},
+		"processes":                  {runtime: processes, refusal: "hint: use --runtime container"},
+		"pods":                       {runtime: openRuntime{name: "kubernetes"}, refusal: "the kubernetes runtime"},
 		"a scenario with TLS":        {plan: plan{scenario: withTLS}, runtime: processes},
-		"TLS and a plain gateway":    {plan: plan{scenario: withTLS, args: []string{"listen-client-http-urls=http://0.0.0.0:2381"}}, runtime: processes, warning: "without a certificate"},
-		"a runbook may turn TLS off": {plan: plan{scenario: withTLS, kind: byRunbook}, runtime: processes, warning: "--cluster"},
+		"TLS and a plain gateway":    {plan: plan{scenario: withTLS, args: []string{"listen-client-http-urls=http://0.0.0.0:2381"}}, runtime: processes, refusal: "without a certificate"},
+		"a runbook may turn TLS off": {plan: plan{scenario: withTLS, kind: byRunbook}, runtime: processes, refusal: "--cluster"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			warning := ""
-			d := drill{plan: c.plan, opts: Options{PreloadFrom: "backup.db", Warn: func(text string) { warning += text }}}
+			d := drill{plan: c.plan, opts: Options{PreloadFrom: "backup.db"}}
+			var rack harness.Rack
+			err := cmp.Or(d.plan.checkExposure(d.opts), d.plan.checkRuntimeProtects(c.runtime, d.opts))
+			if err == nil {
+				rack, err = d.guard(c.runtime).Build(t.Context(), "drill")
+			}
 
-			rack, err := d.guard(c.runtime).Build(t.Context(), "drill")
-			if err != nil {
-				t.Fatal(err)
+			if (err == nil) != (c.refusal == "") || !strings.Contains(fmt.Sprint(err), c.refusal) {
+				t.Errorf("got the error %v, want a refusal with %q", err, c.refusal)
 			}
 			if _, private := rack.(optional.PrivateRack); private != c.private {
 				t.Errorf("the rack is private: got %v, want %v", private, c.private)
 			}
-			if (warning == "") != (c.warning == "") || !strings.Contains(warning, c.warning) {
-				t.Errorf("got the warning %q, want one with %q", warning, c.warning)
-			}
 		})
+	}
+}
+
+func TestKeyRangesOfRolesAreWithheld(t *testing.T) {
+	const logins = `"/logins/a\"b".."/logins0"`
+	got := withoutKeyRanges([]string{"role:a=read:" + logins, "role:b=read:" + logins, `role:c=read:"/app/".."/app0"`})
+	_, first, _ := strings.Cut(got[0], "=")
+	if strings.Contains(fmt.Sprint(got), "/") || got[1] != "role:b="+first || got[2] == "role:c="+first {
+		t.Errorf("got %q, want no key, and equal placeholders only for equal ranges", got)
 	}
 }

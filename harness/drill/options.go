@@ -111,8 +111,8 @@ type Options struct {
 	ControllerManagerArgs []string
 
 	Progress func(harness.Event) // called for each line of the timeline, one at a time
-	// Warn is called before any host starts, if other users will be able to reach the data of PreloadFrom. If it is nil, the
-	// warning goes to Progress.
+	// Warn is called before any host starts, if invited players will be root on hosts without a user namespace. If it is nil,
+	// the warning goes to Progress.
 	Warn func(text string)
 	// Keep leaves the cluster running after the drill. Hold is then called with the report and the commands to enter each host.
 	// When Hold returns, the resources that cannot outlive this process are released.
@@ -194,7 +194,7 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 // problems that would prevent a drill (layout.Obstacles).
 func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
-	for _, stage := range []func(Options) error{p.load, p.checkLocalRunbooks, p.validate, p.adapt, p.applyDefaults, p.checkQuota} {
+	for _, stage := range []func(Options) error{p.load, p.checkLocalRunbooks, p.validate, p.checkExposure, p.adapt, p.applyDefaults, p.checkQuota} {
 		if err := stage(o); err != nil {
 			return plan{}, p.unsuited(s, o, p.withObstacles(err))
 		}

@@ -198,9 +198,6 @@ func (p *plan) onRealNodes(o Options) error {
 		return nil
 	case !o.Kubernetes:
 		return nil
-	case o.hasUserData():
-		return refusal.Of(hint.Add(errors.New("the Kubernetes nodes cannot start from a snapshot, because they would act on its objects"),
-			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
 		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/operator"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -103,6 +104,16 @@ type rig struct {
 	harness.Runtime
 	base, out string
 }
+
+// BuildPrivate lets a drill start from a snapshot that a test has made up, which needs no protection.
+func (r rig) BuildPrivate(ctx context.Context, drill string) (optional.PrivateRack, error) {
+	rack, err := r.Build(ctx, drill)
+	return unprotectedRack{rack}, err
+}
+
+type unprotectedRack struct{ harness.Rack }
+
+func (unprotectedRack) Exposure(context.Context) error { return nil }
 
 func newRig(t *testing.T) rig {
 	t.Helper()

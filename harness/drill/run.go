@@ -81,6 +81,9 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err
 	}
+	if err := p.checkRuntimeProtects(rt, o); err != nil {
+		return reports.Report{}, err
+	}
 	timerslack.Raise()
 	if o.Twice {
 		return runTwice(ctx, rt, p, o)

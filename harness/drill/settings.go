@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/trial"
 )
@@ -77,6 +79,22 @@ func versionOn(host string, views []harness.MemberView) (version string) {
 	return version
 }
 
+// keyRange matches the keys of a role's permission: see observe.Auth.
+var keyRange = lazyregexp.New(`"(\\.|[^"\\])*"\.\."(\\.|[^"\\])*"`)
+
+// keyRangeSeed is never stored, so a placeholder cannot confirm a guess.
+var keyRangeSeed = maphash.MakeSeed()
+
+// withoutKeyRanges replaces the key ranges of roles, which are prefixes of the user's keys. Equal ranges get equal placeholders.
+func withoutKeyRanges(auth []string) []string {
+	for i, line := range auth {
+		auth[i] = keyRange.ReplaceAllStringFunc(line, func(keys string) string {
+			return fmt.Sprintf("[withheld-%06x]", maphash.String(keyRangeSeed, keys)>>40)
+		})
+	}
+	return auth
+}
+
 // readAuth returns the users and roles. If etcd does not return them, it warns and returns nil.
 func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []string) {
 	ctx, cancel := context.WithTimeout(ctx, authTimeout)
@@ -89,6 +107,9 @@ func (d *drill) readAuth(ctx context.Context, source observe.Target) (auth []str
 	})
 	if err != nil {
 		d.recorder.Say(harness.WarningEvent, source.Host, "%v", err)
+	}
+	if d.opts.protectsData() && !d.opts.ShowOutput {
+		return withoutKeyRanges(auth)
 	}
 	return auth
 }

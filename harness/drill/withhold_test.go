@@ -1,7 +1,6 @@
 package drill_test
 
 import (
-	"encoding/base64"
 	"fmt"
 	"path/filepath"
 	"reflect"
@@ -14,20 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// printsAKey is a runbook that gives away a key of the snapshot in many ways, and then fails. etcd logs the key too.
+// printsAKey is a step that gives away a key of the snapshot, and then fails. It reads the key several times, because etcd drops
+// some lines of a busy log.
 const printsAKey = `
-key=$(etcdctl get --prefix /vault/ --keys-only --limit 1 | head -n 1)
-echo "reading the vault"
-echo "$key"
-echo "found $key" >&2
-printf %s "$key" | base64
-etcdctl get "$key" --write-out json
-(set -x; etcdctl get "$key" --count-only --write-out fields)
-echo "$key" | firedrill host exec m1 -- cat
-firedrill host exec m1 -- echo "$key"
-until firedrill host logs m1 | grep -q "$key"; do etcdctl get "$key" >/dev/null; done # etcd drops some lines of a busy log
-echo "the recovery reads the complete log"
-echo "Error: cannot use $key"
+key=$(etcdctl --endpoints={{client name}} get --prefix /vault/ --keys-only --limit 1)
+for attempt in 1 2 3 4 5 6 7 8 9 10; do etcdctl --endpoints={{client name}} get "$key" --keys-only; sleep 0.13; done
+echo "Error: cannot use $key" >&2
 exit 1
 `
 
@@ -38,14 +29,13 @@ func TestPrintedDataAreWithheldUnlessTheUserAsks(t *testing.T) {
 	if _, err := dataset.Write(t.Context(), path, dataset.Spec{Keys: 3, ValueSize: 10, Prefix: "/vault/" + marker}); err != nil {
 		t.Fatal(err)
 	}
-	encoded := base64.StdEncoding.EncodeToString([]byte("/vault/" + marker))[:20]
 
 	for _, show := range []bool{false, true} {
 		t.Run(fmt.Sprintf("show=%t", show), func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
 			var progress strings.Builder
-			report, err := r.run(t.Context(), t, byHand(t, printsAKey), drill.Options{
+			report, err := r.run(t.Context(), t, stopped(onEveryone("read the vault", printsAKey)), drill.Options{
 				PreloadFrom: path, ShowOutput: show, Rate: 40, EtcdArgs: []string{"--warning-apply-duration=1ns"},
 				Progress: func(e harness.Event) { progress.WriteString(e.Text + "\n") },
 			})
@@ -69,12 +59,10 @@ func TestPrintedDataAreWithheldUnlessTheUserAsks(t *testing.T) {
 			if got := strings.Contains(summary, "--show-output"); got == show {
 				t.Errorf("got %t for whether the result names --show-output, want %t:\n%s", got, !show, summary)
 			}
-			says(t, progress.String(), "reading the vault", "the recovery reads the complete log", "Error: cannot use /vault/")
+			says(t, progress.String(), "read the vault")
 
-			for _, form := range []string{marker, encoded} {
-				if files := holds(t, r.out, form); (len(files) > 0) != show {
-					t.Errorf("got %s in the files %v, want it in some file: %t", form, files, show)
-				}
+			if files := holds(t, r.out, marker); (len(files) > 0) != show {
+				t.Errorf("got the key in the files %v, want it in some file: %t", files, show)
 			}
 			again, err := drill.Rejudge(report.Directory)
 			if err != nil || !reflect.DeepEqual(again.Findings, report.Findings) {

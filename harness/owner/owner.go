@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"syscall"
 
@@ -32,7 +33,8 @@ const (
 type Owner struct {
 	base, drill string
 	lock        *os.File
-	heir        bool // the lock was taken over from a dead process
+	heir        bool      // the lock was taken over from a dead process
+	cleaner     *exec.Cmd // see CleanIfKilled
 }
 
 // claimAttempts limits how often Claim retries after another process's cleanup removed a directory concurrently.
@@ -174,6 +176,7 @@ func (o *Owner) Dir() string { return filepath.Join(o.base, o.drill) }
 // directory if they are empty. With keep, everything stays for a later cleanup, and the drill's Fate becomes Kept, unless the
 // lock came from Inherit.
 func (o *Owner) Release(keep bool) error {
+	o.stopCleaner()
 	var err error
 	if keep && !o.heir {
 		err = write(o.lock, kept)

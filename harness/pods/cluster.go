@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 )
 
 // cluster is a client for one namespace of a reachable Kubernetes cluster.
@@ -28,6 +29,9 @@ const answerLimit = 15 * time.Second
 
 // connect returns the cluster that kubectl would use with these options.
 func connect(ctx context.Context, o Options) (*cluster, error) {
+	if err := secretpath.Check("kubeconfig", o.Kubeconfig); err != nil {
+		return nil, fmt.Errorf("find a Kubernetes cluster: %w", err)
+	}
 	rules := clientcmd.NewDefaultClientConfigLoadingRules()
 	rules.ExplicitPath = o.Kubeconfig
 	overrides := &clientcmd.ConfigOverrides{CurrentContext: o.Context}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/agent"
 	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 )
 
 // mainWord is the first argument of the commands that run in pods.
@@ -50,7 +51,7 @@ func Main(args []string) (ran bool) {
 	case command == "off" && len(rest) == 0:
 		err = powerOff()
 	case command == "wipe" && len(rest) == 0:
-		err = errors.Join(powerOff(), wipe())
+		err = errors.Join(powerOff(), watchdog.Erase("/"))
 	default:
 		return false
 	}
@@ -68,6 +69,10 @@ func hold() {
 	signal.Notify(signals, syscall.SIGCHLD, syscall.SIGTERM, syscall.SIGINT)
 	for s := range signals {
 		if s != syscall.SIGCHLD {
+			if watchdog.MustErase() { // Kubernetes deletes the pods of a killed drill before their watchdogs expire
+				_ = unix.Kill(-1, unix.SIGKILL) // it fails if the host is off
+				_ = watchdog.Erase(diskPath)    // nobody can be told
+			}
 			return
 		}
 		for {
@@ -138,24 +143,6 @@ func powerOff() error {
 		return err
 	}
 	_, err := eviction.End(ctx, func(proc string) bool { return proc != "/proc/1" })
-	return err
-}
-
-// wipe removes every file but those that Kubernetes mounts.
-func wipe() error {
-	entries, err := os.ReadDir("/")
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		switch e.Name() {
-		case "proc", "sys", "dev":
-			continue
-		}
-		if gone := os.RemoveAll("/" + e.Name()); gone != nil && !errors.Is(gone, syscall.EBUSY) && !errors.Is(gone, syscall.EROFS) {
-			err = errors.Join(err, gone)
-		}
-	}
 	return err
 }
 

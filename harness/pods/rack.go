@@ -118,6 +118,12 @@ func (k *rack) HowToEnter(host string) string {
 // closeLimit bounds Close: a node may take long to end a pod.
 const closeLimit = time.Minute
 
+// EraseIfAbandoned implements optional.ErasingRack. Kubernetes deletes the pods, but a storage class may retain their volumes.
+func (k *rack) EraseIfAbandoned() error {
+	k.hosts.EraseIfAbandoned()
+	return nil
+}
+
 // closing returns a context for cleanup that stays valid after ctx is canceled.
 func closing(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), closeLimit)

@@ -42,3 +42,5 @@ func RemoveKilled(context.Context) []string { return nil }
 
 // Supports returns nil. New reports that the system is unsupported.
 func Supports(harness.Faultable) error { return nil }
+
+func cleanerMain([]string) {}

@@ -19,6 +19,19 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/owner"
 )
 
+const cleaner owner.Cleaner = "processes"
+
+// cleanerMain removes the hosts of a killed drill, if args select that: see owner.Cleaner.
+func cleanerMain(args []string) {
+	cleaner.Main(args, func(ctx context.Context, base, drill string) error {
+		_, err := sweepDrill(ctx, base, drill)
+		return err
+	})
+}
+
+// EraseIfAbandoned implements optional.ErasingRack. The hosts end with this process, so another one removes their disks.
+func (k *rack) EraseIfAbandoned() error { return k.owner.CleanIfKilled(cleaner) }
+
 // Sweep cleans up under base ("" means owner.DefaultBase) after drills whose process has exited, whichever runtime they used.
 // It kills the hosts' processes, identified by their root directory, and the processes of operators' programs, and removes
 // their directories. It does not touch running drills or anything outside base. It returns one message per drill.

@@ -92,8 +92,8 @@ func TestWithAnotherEtcdThanOurs(t *testing.T) {
 			if !strings.HasPrefix(r.EtcdVersion, c.version) || !strings.HasPrefix(r.Hosts[0].Version, c.version) || r.Snapshot.ClusterVersion != "3.5.0" {
 				t.Errorf("got etcd %s, hosts %+v, snapshot %+v, want etcd %s and a snapshot of 3.5.0", r.EtcdVersion, r.Hosts, r.Snapshot, c.version)
 			}
-			if r.Census == nil || len(r.Census.Prefixes) != 1 || r.Census.Prefixes[0].Prefix != "/registry/pods/" || r.Census.Keys != keys {
-				t.Errorf("got %+v, want all keys below /registry/pods/", r.Census)
+			if r.Census == nil || r.Census.Keys != keys {
+				t.Errorf("got %+v, want all keys", r.Census)
 			}
 		})
 	}

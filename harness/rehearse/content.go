@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -134,12 +136,22 @@ func (r *rehearsal) tokenFits() harness.Result {
 	return result(harness.Held, "the token decrypts the bootstrap data")
 }
 
+// keysExpected names a missing prefix by its position, because a prefix is a part of the user's data.
 func (r *rehearsal) keysExpected() harness.Result {
-	switch missing := r.seen.content.missing; {
-	case len(missing) > 0 && r.o.NoKeys:
-		return result(harness.Violated, "no key matches %d of the expected prefixes", len(missing))
-	case len(missing) > 0:
-		return result(harness.Violated, "no key begins with any of %q", missing)
+	var positions []string
+	for i, prefix := range r.o.Prefixes {
+		if slices.Contains(r.seen.content.missing, prefix) {
+			positions = append(positions, strconv.Itoa(i+1))
+		}
+	}
+	if len(positions) > 0 {
+		return result(harness.Violated, "no key matches %d of the expected prefixes: --expect-key number %s", len(positions), words.And(positions))
 	}
 	return result(harness.Held, "each expected prefix matches at least one key")
+}
+
+// escaped returns a text with unprintable characters escaped.
+func escaped(text string) string {
+	quoted := strconv.Quote(text)
+	return strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`)
 }

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"math/big"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,7 +35,7 @@ func contentOf(t *testing.T, o Options, values map[string]string) reports.Rehear
 	}
 	r := &rehearsal{o: o, plan: p, start: time.Now()}
 	_, r.report, r.seen = allSeen()
-	r.seen.content = contentSeen{encrypted: p.encryption, missing: o.Prefixes, certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
+	r.seen.content = contentSeen{encrypted: p.encryption, missing: slices.Clone(o.Prefixes), certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
 	for key, value := range values {
 		r.examineKey([]byte(key), []byte(value))
 	}
@@ -98,7 +99,7 @@ func TestSecretsReadable(t *testing.T) {
 func TestExpectedKeys(t *testing.T) {
 	events := map[string]string{"/registry/events/default/hunter2": ""}
 	expectFinding(t, contentOf(t, Options{Prefixes: []string{"/registry/events/", "/reg"}}, events), "keys-expected", held, "")
-	expectFinding(t, contentOf(t, Options{Prefixes: []string{"/registry/events/", "/registry/secrets/"}}, events), "keys-expected", violated, `["/registry/secrets/"]`)
+	expectFinding(t, contentOf(t, Options{Prefixes: []string{"/registry/events/", "/registry/secrets/"}}, events), "keys-expected", violated, "1 of the expected prefixes: --expect-key number 2")
 }
 
 func TestOnlyEventsAreReported(t *testing.T) {
@@ -195,7 +196,7 @@ func TestSecretsComeThroughPipes(t *testing.T) {
 	expectFinding(t, r, "secrets-readable", held, "1 encrypted value")
 }
 
-func TestNoKeysHidesResourcesAndExpectedPrefixes(t *testing.T) {
+func TestNoKeysHidesResources(t *testing.T) {
 	issuer, _ := json.Marshal(map[string]any{"apiVersion": "hunter2.com/v1", "kind": "Issuer", "ca": certificateUntil(t, 2020)})
 	values := map[string]string{"/registry/hunter2.com/issuers/a": string(issuer)}
 	r := contentOf(t, Options{NoKeys: true, Prefixes: []string{"/hunter2/"}, EncryptionConfig: encryptionFile(t, "'*.*'", "a")}, values)

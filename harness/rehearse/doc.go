@@ -6,7 +6,7 @@
 // post-recovery tests and their checks.
 //
 // The source is opened for reading only. Hosts get the snapshot from an unnamed temporary file, which disappears even if
-// this process is killed. Values are never kept or reported. Of keys, only the prefixes that several share are reported.
+// this process is killed. Keys, their prefixes and values are never kept or reported.
 //
 // A damaged file is a finding, and so is a directory or bucket without a snapshot. An error of Run means that nothing is known
 // about the snapshot, because it could not be reached or firedrill itself failed.
@@ -33,7 +33,7 @@
 // PEM certificates are found in any value, such as a TLS Secret, a ConfigMap or a webhook's `caBundle`. Encrypted values are
 // searched only with --encryption-config, and bootstrap data only with --token-file.
 //
-// With --no-keys the values are still read, but the checks and the notes name no resource and no prefix.
+// With --no-keys the values are still read, but the checks and the notes name no Kubernetes resource.
 //
 // # The program of --verify with Kubernetes
 //

@@ -4,51 +4,42 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
-// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only, because the --verify program
-// need not support certificates. If the program has to log in by a certificate, it uses the members' own ports.
-func (r *rehearsal) openPlainEndpoints() error {
-	if r.o.Verify == "" || r.certificateUser() != "" {
+// needsPlainEndpoints reports whether the --verify program gets ports without TLS, because it need not support certificates. If
+// it has to log in by a certificate, it uses the members' own ports.
+func (r *rehearsal) needsPlainEndpoints() bool { return r.o.Verify != "" && r.certificateUser() == "" }
+
+// checkPlainEndpoints returns an error if those ports could not be restricted to this user.
+func (r *rehearsal) checkPlainEndpoints() error {
+	if !r.needsPlainEndpoints() {
 		return nil
 	}
-
-	unprotected := socketowner.Check()
-	if unprotected != nil {
-		r.warn("other users of this machine can read the restored data through the ports for --verify (%v); "+
-			"load the kernel module tcp_diag, or omit --verify", unprotected)
+	if err := socketowner.Check(); err != nil {
+		return hint.Add(fmt.Errorf("rehearse: other users could read the restored data through the ports for --verify: %w", err),
+			"run the rehearsal on Linux with the kernel module tcp_diag, or omit --verify")
 	}
+	return nil
+}
 
+// openPlainEndpoints gives each member a loopback port that serves plain HTTP to this user only.
+func (r *rehearsal) openPlainEndpoints() error {
+	if !r.needsPlainEndpoints() {
+		return nil
+	}
 	for _, m := range r.members {
 		listener, err := net.Listen("tcp4", "127.0.0.1:0")
 		if err != nil {
 			return fmt.Errorf("open a port to %s for --verify: %w", m.Name(), err)
 		}
-		if unprotected == nil {
-			m.restricted = socketowner.Restrict(listener)
-			listener = m.restricted
-		}
-		m.plain = tlsproxy.Start(listener, m.ClientAddress(), r.client.TLS)
+		m.restricted = socketowner.Restrict(listener)
+		m.plain = tlsproxy.Start(m.restricted, m.ClientAddress(), r.client.TLS)
 	}
 	return nil
-}
-
-// warnOfGatewayPort warns if a flag of the user's opens a port that may need no certificate.
-func (r *rehearsal) warnOfGatewayPort() {
-	if settings.OpensPlainGateway(r.plan.args) {
-		r.warn("other users can read and change the restored data, because --etcd-arg opens a port without TLS; omit --listen-client-http-urls")
-	}
-}
-
-// warn reports a warning at once, and repeats it in the result.
-func (r *rehearsal) warn(format string, args ...any) {
-	r.say(harness.WarningEvent, "", format, args...)
-	r.note(format, args...)
 }
 
 // noteRefusedClients notes connections of other users, because the --verify program may have made them. They do not change the

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
@@ -26,7 +27,7 @@ type member struct {
 	harness.Host
 	peerURL, clientURL string
 	plain              *tlsproxy.Proxy       // nil if the member has no plain endpoint
-	restricted         *socketowner.Listener // the listener of plain; nil if plain accepts every user
+	restricted         *socketowner.Listener // the listener of plain
 	output             *withhold.Filter      // redacts etcd's exit messages; nil if they are shown in full
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // etcd is about to be killed, so its exit is not reported
@@ -81,6 +82,9 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	defer cancel()
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
 		return diskfull.FromText(err)
+	}
+	if err := optional.EraseIfAbandoned(r.rack); err != nil {
+		return err
 	}
 
 	output := r.exitFilter()

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // pagingPasses is the extra time for reading all keys, in passes over the database. Before 3.7, etcd returns them in pages, and
@@ -58,26 +59,26 @@ func (r *rehearsal) inspect(ctx context.Context) error {
 	return nil
 }
 
-// readKeys reads all keys for the census and for the checks of their content, and returns their number.
+// readKeys reads all keys for the checks of their content, and returns their number.
 func (r *rehearsal) readKeys(ctx context.Context, t observe.Target) (int64, error) {
 	r.say(harness.StepEvent, "", "counting the keys")
 	begun := time.Now()
-	c := newCensus()
+	var c reports.Census
 	r.seen.content = contentSeen{encrypted: r.plan.encryption, missing: slices.Clone(r.o.Prefixes), certificates: object.Certificates{}, expired: map[string]int{}, firstExpiry: r.start}
 
 	err := observe.KeyValues(ctx, t, r.report.Snapshot.Revision, func(key, value []byte) error {
 		r.examineKey(key, value)
-		return c.add(key, len(value))
+		c.Keys++
+		c.Bytes += int64(len(key) + len(value))
+		return nil
 	})
 	if err == nil {
 		r.recordContent()
-		if !r.o.NoKeys {
-			r.report.Census = c.sum()
-		}
+		r.report.Census = &c
 		r.report.Phases.Census = milliseconds(time.Since(begun))
-		r.say(harness.StepEvent, "", "found %s, with %s of keys and values", words.Count(c.keys, "key"), words.Bytes(c.bytes))
+		r.say(harness.StepEvent, "", "found %s, with %s of keys and values", words.Count(c.Keys, "key"), words.Bytes(c.Bytes))
 	}
-	return c.keys, err
+	return c.Keys, err
 }
 
 // noteQuota adds a note if the database nearly fills its quota. It uses the sizes that a running member reports, because a

@@ -110,6 +110,9 @@ func judgeObjects(resources map[string]*apiserver.Resource) (rows []reports.Rehe
 
 func resourceRow(r *apiserver.Resource) reports.RehearsedResource {
 	row := reports.RehearsedResource{Resource: escaped(r.Name), Readable: r.Outcomes[apiserver.Readable], Unreadable: r.Outcomes[apiserver.Unreadable]}
+	if r.Kind == "" && r.LacksObjects {
+		row.Resource = apiserver.OtherPrefixes
+	}
 	var reasons []string
 	for _, outcome := range slices.Sorted(maps.Keys(r.Outcomes)) {
 		if outcome != apiserver.Readable {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
@@ -55,7 +57,7 @@ type Options struct {
 	SkipUnidentified bool
 	// Random takes any of the snapshots at a location, and not the newest.
 	Random  bool
-	NoKeys  bool   // report the number of keys, but not their prefixes
+	NoKeys  bool   // name no Kubernetes resource in the checks and the notes
 	Version string // firedrill's version
 
 	MaxAge   time.Duration // the maximum age of the newest backup and of its content
@@ -99,11 +101,17 @@ type plan struct {
 // newPlan validates the options, and reads the files that they name.
 func newPlan(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
-	paths := append([]string{o.Snapshot, o.Unpacking.AgeIdentity, o.TokenFile, o.EncryptionConfig}, o.MoreEncryptionConfigs...)
+	if err := errors.Join(
+		secretpath.Check("age-identity", o.Unpacking.AgeIdentity),
+		secretpath.Check("token-file", o.TokenFile),
+		secretpath.Check("encryption-config", append([]string{o.EncryptionConfig}, o.MoreEncryptionConfigs...)...),
+	); err != nil {
+		return plan{}, fmt.Errorf("rehearse: %w", err)
+	}
 	switch {
-	case userdir.HasPrivateKey([]byte(strings.Join(paths, "\n"))): // any later error would quote it
-		return plan{}, hint.Add(errors.New("rehearse: got a private key instead of a path"),
-			"save the key in a file, and pass that file's path as --age-identity")
+	case userdir.HasPrivateKey([]byte(o.Snapshot)), strings.Contains(o.Snapshot, "\n"): // any later error would quote it
+		return plan{}, hint.Add(errors.New("rehearse: got the content of a file instead of the snapshot's path"),
+			"pass a snapshot file, and the path of its key as --age-identity")
 	case o.Snapshot == "":
 		return plan{}, hint.Add(errors.New("rehearse: no snapshot was specified"),
 			"pass a snapshot file, a directory of snapshots, s3://BUCKET/PREFIX, or rclone:REMOTE:PATH")
@@ -132,6 +140,10 @@ func newPlan(o Options) (plan, error) {
 	if err != nil {
 		return plan{}, fmt.Errorf("rehearse: %w", err)
 	}
+	if settings.OpensPlainGateway(args) {
+		return plan{}, hint.Add(errors.New("rehearse: other users could read the restored data, because --etcd-arg opens a port without TLS"),
+			"omit --listen-client-http-urls")
+	}
 	p := plan{args: args, hosts: harness.HostNames(1, members)}
 
 	if o.EncryptionConfig != "" || len(o.MoreEncryptionConfigs) > 0 {
@@ -149,9 +161,7 @@ func newPlan(o Options) (plan, error) {
 	if o.TokenFile != "" {
 		text, err := os.ReadFile(o.TokenFile)
 		parts := serverToken.FindSubmatch(text)
-		if err != nil {
-			err = errors.Unwrap(err) // omit the path, in case the user passed the token itself
-		} else if parts == nil {
+		if err == nil && parts == nil {
 			err = fmt.Errorf("%s must contain exactly one line", o.TokenFile)
 		}
 		if err != nil {

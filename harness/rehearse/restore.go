@@ -46,7 +46,6 @@ func (r *rehearsal) restore(ctx context.Context) error {
 		r.note("the members were started with --%s, because the snapshot nearly fills or exceeds etcd's default of 2 GiB; your members need that flag too, or they refuse writes", flag)
 	}
 
-	r.warnOfGatewayPort()
 	r.chooseLogin()
 	if err := r.issueCertificates(ctx); err != nil {
 		return err

@@ -160,6 +160,9 @@ func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
 		return nil
 	}
 
+	if err := r.checkPlainEndpoints(); err != nil {
+		return err
+	}
 	if err := r.checkDiskSpace(ctx, rt); err != nil {
 		return err
 	}

@@ -48,8 +48,8 @@ func TestGoodBackupHolds(t *testing.T) {
 					t.Errorf("got %+v, want every figure of the host, and no problem", h)
 				}
 			}
-			if c := r.Census; c == nil || c.Keys != 1000 || len(c.Prefixes) != 1 || c.Prefixes[0].Prefix != "/registry/preload/" {
-				t.Errorf("census: got %+v, want 1000 keys below /registry/preload/", c)
+			if c := r.Census; c == nil || c.Keys != 1000 || c.Bytes == 0 || c.Prefixes != nil {
+				t.Errorf("census: got %+v, want 1000 keys, their size and no prefix", c)
 			}
 			content, err := os.ReadFile(path)
 			if err != nil {
@@ -79,13 +79,13 @@ func tellsNoKey(t *testing.T, r reports.Rehearsal) {
 // One and two members serve, and cannot lose one: that is said and not promised.
 func TestSmallClustersRestartAndLoseNoMember(t *testing.T) {
 	for members := 1; members <= 2; members++ {
-		r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: members, NoKeys: true, MinKeys: 10})
+		r := rehearsed(t, onProcess(t), Options{Snapshot: aFile(t, 10), Members: members, MinKeys: 10})
 		expect(t, r, held, map[string]harness.Verdict{"takes-writes": held, "restart-keeps-members": held, "hashes-equal": held, "enough-keys": held})
 		if _, promised := verdicts(r)["survives-member-loss"]; promised || !strings.Contains(strings.Join(r.Notes, "\n"), "cannot lose a member") {
 			t.Errorf("got %q, want a note in place of the promise survives-member-loss", r.Notes)
 		}
-		if r.Census != nil || r.Keys == nil || *r.Keys != 10 {
-			t.Errorf("with NoKeys: got census %+v, keys %v, want no census and 10 keys", r.Census, r.Keys)
+		if r.Keys == nil || *r.Keys != 10 {
+			t.Errorf("got the keys %v, want 10", r.Keys)
 		}
 	}
 }

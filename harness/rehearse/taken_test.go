@@ -157,9 +157,6 @@ func TestSnapshotWithLeasesAndCompactionHolds(t *testing.T) {
 	if r.Snapshot.Revision != last || r.Snapshot.Compacted != last || r.Snapshot.Leases != 1 || *r.Keys != 10 || !slices.Equal(r.Snapshot.TakenOf, []string{"m1"}) {
 		t.Errorf("got %+v, %d keys, want a snapshot of m1 that is compacted at its revision %d, with 1 lease and 10 keys", r.Snapshot, *r.Keys, last)
 	}
-	if rows := rowsOf(r.Census); !slices.Equal(rows, []string{`"" 1`, `"/app/" 9`}) {
-		t.Errorf("got %q, want 9 keys below /app/ and 1 other", rows)
-	}
 }
 
 // What is wrong with a flag is not the backup's fault.

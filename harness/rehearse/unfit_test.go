@@ -139,8 +139,8 @@ func TestAnEmptyStore(t *testing.T) {
 	path := written(t, content)
 	r := rehearsed(t, onProcess(t), Options{Snapshot: path, Members: 1, MinKeys: 1})
 	expect(t, r, violated, map[string]harness.Verdict{"enough-keys": violated, "hashes-equal": held, "takes-writes": held})
-	if r.Keys == nil || *r.Keys != 0 || len(r.Census.Prefixes) != 0 {
-		t.Errorf("got %v, %+v, want no keys and no prefixes", r.Keys, r.Census)
+	if r.Keys == nil || *r.Keys != 0 {
+		t.Errorf("got %v, want no keys", r.Keys)
 	}
 }
 

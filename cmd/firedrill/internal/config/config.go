@@ -140,6 +140,9 @@ func Set(c *cobra.Command, flag string, values []string, from string) error {
 		return err
 	}
 	f := c.Flags().Lookup(flag)
+	if err := refuseContent(f, values); err != nil {
+		return fmt.Errorf("%s: %w", from, err)
+	}
 	if list, ok := f.Value.(replaceable); ok {
 		if err := list.Replace(nil); err != nil {
 			return err

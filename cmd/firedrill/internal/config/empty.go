@@ -46,9 +46,12 @@ func EmptyError(what string) error {
 		"check that the variable is set")
 }
 
-// RefuseEmpty returns an error if a flag that must not be empty has an empty value.
-func RefuseEmpty(c *cobra.Command) (err error) {
+// CheckValues returns an error if a flag that must not be empty has an empty value, or a flag for a path has a file's content.
+func CheckValues(c *cobra.Command) (err error) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
+		if err == nil {
+			err = refuseContent(f, Values(f))
+		}
 		if err == nil && f.Changed && f.NoOptDefVal == "" && slices.ContainsFunc(Values(f), IsEmpty) && !mayBeEmpty(c, f.Name) {
 			err = EmptyError("the value of --" + f.Name)
 		}

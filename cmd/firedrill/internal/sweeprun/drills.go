@@ -162,8 +162,6 @@ func (s *Sweep) runDrill(ctx context.Context, rt harness.Runtime, p policy.Point
 		o.PreloadFrom = data.path
 		o.PreloadInfo = data.info
 		o.PreloadKeys = data.keys
-	} else {
-		o.Warn = s.Console.WarnOnce
 	}
 	if s.isRunbook(p.Procedure) {
 		rt = s.RealHosts

@@ -46,6 +46,20 @@ type PrivateRack interface {
 	Exposure(ctx context.Context) error
 }
 
+// ErasingRack is a harness.Rack that can erase the disks of its hosts if the harness dies.
+type ErasingRack interface {
+	// EraseIfAbandoned turns that on. It must be called before the first host is provisioned.
+	EraseIfAbandoned() error
+}
+
+// EraseIfAbandoned calls that method of an ErasingRack, and does nothing for other racks.
+func EraseIfAbandoned(rack harness.Rack) error {
+	if erasing, ok := rack.(ErasingRack); ok {
+		return erasing.EraseIfAbandoned()
+	}
+	return nil
+}
+
 // MovingRack is a harness.Rack that gives a new address to a host that is off.
 type MovingRack interface {
 	Move(ctx context.Context, host string) error

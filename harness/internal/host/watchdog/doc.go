@@ -8,5 +8,8 @@
 // A host cannot tell a dead harness from a suspended one. So the agent closes its session before it stops anything. A harness
 // that resumes then finds that the agent is lost, and ends without a verdict.
 //
+// A host with a user's data also erases its disk: see MarkForErasure. A host that is off cannot do that, and neither can one
+// that ends with the harness. For those, the runtime starts a process on the harness's machine: see owner.Cleaner.
+//
 // The package is apart from harness/agent because drills and runtimes call Keep.
 package watchdog

@@ -1,6 +1,7 @@
 package privatedir
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -16,6 +17,19 @@ const Name = "private"
 
 // Dir is a directory that only the current user can enter.
 type Dir struct{ owner *owner.Owner }
+
+const cleaner owner.Cleaner = "directory"
+
+// Main removes the directory of a killed drill, if args select that: see owner.Cleaner.
+func Main(args []string) {
+	cleaner.Main(args, func(_ context.Context, base, drill string) error {
+		heir, err := owner.Inherit(base, drill)
+		if err != nil {
+			return err
+		}
+		return (&Dir{owner: heir}).Remove()
+	})
+}
 
 // Create makes the private directory of a drill.
 func Create(drill string) (_ *Dir, err error) {
@@ -35,8 +49,8 @@ func Create(drill string) (_ *Dir, err error) {
 	}
 
 	d := &Dir{owner: claimed}
-	if err := os.Mkdir(d.Path(), 0o700); err != nil {
-		return nil, errors.Join(err, claimed.Release(false))
+	if err := errors.Join(os.Mkdir(d.Path(), 0o700), claimed.CleanIfKilled(cleaner)); err != nil {
+		return nil, errors.Join(err, d.Remove())
 	}
 	return d, nil
 }

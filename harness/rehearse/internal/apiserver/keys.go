@@ -8,15 +8,21 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
+	apiobject "github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
 )
 
 // Resource counts the objects of one directory in etcd.
 type Resource struct {
 	Name, Kind string // "deployments.apps" and "Deployment"; the directory and "" if it is not served
 	Outcomes   map[Outcome]int64
-	endpoints  []string        // such as /apis/apps/v1/deployments; the preferred one first
-	pending    map[string]bool // objects without an outcome, as NAMESPACE/NAME or NAME
+	// LacksObjects says that no value looks like an object of the API. Then the directory is the user's own key prefix.
+	LacksObjects bool
+	endpoints    []string        // such as /apis/apps/v1/deployments; the preferred one first
+	pending      map[string]bool // objects without an outcome, as NAMESPACE/NAME or NAME
 }
+
+// OtherPrefixes is the name of a Resource whose keys are in no directory of the API server.
+const OtherPrefixes = "other prefixes"
 
 // objectKey splits a key under the prefix into directory and object. A directory may begin with a group, which has a dot.
 var objectKey = lazyregexp.New(`^((?:[^/]*\.[^/]*/|services/)?[^/]+)/(.+)`)
@@ -42,7 +48,7 @@ func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefi
 	resources := map[string]*Resource{}
 	return resources, observe.KeyValues(ctx, etcd, revision, func(key, value []byte) error {
 		object, below := strings.CutPrefix(string(key), prefix)
-		directory := "other prefixes"
+		directory := OtherPrefixes
 		parts := objectKey.FindStringSubmatch(object)
 		if below && parts != nil && !ownRecords[parts[1]] {
 			directory = parts[1]
@@ -52,7 +58,11 @@ func findObjects(ctx context.Context, etcd observe.Target, revision int64, prefi
 			return nil
 		}
 		if resources[directory] == nil {
-			resources[directory] = &Resource{Name: directory, Outcomes: map[Outcome]int64{}, pending: map[string]bool{}}
+			resources[directory] = &Resource{Name: directory, Outcomes: map[Outcome]int64{}, pending: map[string]bool{}, LacksObjects: true}
+		}
+		if r := resources[directory]; r.LacksObjects {
+			_, isObject := apiobject.Resource(string(key), value)
+			r.LacksObjects = !isObject && !bytes.HasPrefix(value, []byte("k8s"))
 		}
 		switch {
 		case bytes.HasPrefix(value, []byte("k8s:enc:kms:")):

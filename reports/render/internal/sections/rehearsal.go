@@ -1,7 +1,6 @@
 package sections
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,7 +48,7 @@ func HeldRehearsal(r reports.Rehearsal) Result {
 }
 
 func rehearsalDetails(r reports.Rehearsal) []Section {
-	tables := []Section{rehearsedHosts(r), censusTable(r.Census), objectsNotRead(r.Kubernetes)}
+	tables := []Section{rehearsedHosts(r), objectsNotRead(r.Kubernetes)}
 	return append(tables, findingsOf(r.Findings, false, Text, nil)...)
 }
 
@@ -189,23 +188,6 @@ func rehearsedHosts(r reports.Rehearsal) Section {
 		t.AddRow(h.Host, cell(h.Restore), cell(h.Up), cell(h.HashKV), h.Hash, h.Problem)
 	}
 	return t.compact()
-}
-
-// censusTable lists the number and size of keys by prefix.
-func censusTable(census *reports.Census) Section {
-	t := Section{Title: "Keys", Columns: []Column{{"keys", NumberCell}, {"size", NumberCell}, {"prefix", TextCell}}}
-	if census == nil {
-		return t
-	}
-	for _, r := range census.Prefixes {
-		prefix := oneLine(cmp.Or(r.Prefix, "(no common prefix)"), 60)
-		if r.Others > 0 {
-			prefix += fmt.Sprintf(" (%d others)", r.Others)
-		}
-		t.AddRow(words.Number(r.Keys), sizeCell(r.Bytes), prefix)
-	}
-	t.AddRow(words.Number(census.Keys), sizeCell(census.Bytes), "total")
-	return t
 }
 
 // objectsNotRead lists the resources of which the API server did not return every object.

@@ -28,7 +28,7 @@ func RehearsalPage(r reports.Rehearsal) Result {
 	result.Sections = slices.Concat(
 		[]Section{advice, {Figures: rehearsalFigures(r)}, notes, {Title: "The snapshot", Facts: rehearsalFacts(r)}},
 		findingsOf(r.Findings, false, HTML, nil),
-		[]Section{objectsNotRead(r.Kubernetes), rehearsedHosts(r), censusTable(r.Census)},
+		[]Section{objectsNotRead(r.Kubernetes), rehearsedHosts(r)},
 	)
 	return result
 }
