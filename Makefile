@@ -50,6 +50,12 @@ include .ci/engines.mk
 bench:
 	FIREDRILL_BENCH=full FIREDRILL_TEST_NEEDS=all $(GO) test -count=1 -p 1 -timeout 120m -run '^$$' -bench . -benchtime 1x ./...
 
+# The common words that the filter of output shows.
+.PHONY: words
+words: build
+	.ci/words.sh "$$($(BASE_IMAGE))" bin/firedrill >bin/common.txt
+	mv bin/common.txt harness/internal/password/allowlist/common.txt
+
 # The measured tables of the manual.
 include .ci/tables.mk
 
@@ -67,7 +73,7 @@ shellcheck:
 	$(SHELLCHECK) --shell=sh harness/container/dockerfiles/*.sh harness/container/internal/firstboot/*.sh $(USERJOB)/*.sh harness/drill/internal/toolcalls/*.sh
 	$(SHELLCHECK) --shell=bash $(USERJOB)/../jobtrace/*.bash harness/drill/internal/provider/backupfiles/*.bash harness/container/internal/firstboot/*.bash
 	$(SHELLCHECK) $(filter-out %.py,$(wildcard $(RECOVERER)/workstation/files/*)) $(RECOVERER)/team/bashrc
-	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh fixtures/engines/*.sh fixtures/internal/plainservers/*.sh
+	$(SHELLCHECK) .ci/licences.sh .ci/shellcheck-starters.sh .ci/words.sh fixtures/engines/*.sh fixtures/internal/plainservers/*.sh
 	$(SHELLCHECK) --shell=sh fixtures/internal/plainservers/*/*.sh
 	.ci/shellcheck-starters.sh $(SHELLCHECK)
 

@@ -238,7 +238,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/userdir/memo"}, reader...), deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/etcd/withhold", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/userdir/memo"}, reader...), deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -82,7 +82,7 @@ type Evidence struct {
 	// RevisionGap is nil unless the drill advanced the revision between the last backup and the fault.
 	RevisionGap *RevisionGap `json:"revision_gap,omitempty"`
 
-	// OutputWithheld is true if the cluster had a user's own data, so words in the output of programs are replaced by
+	// OutputWithheld is true if words that may be a secret or a user's own data are replaced by
 	// placeholders.
 	OutputWithheld bool `json:"output_withheld,omitempty"`
 

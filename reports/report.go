@@ -135,7 +135,7 @@ type Report struct {
 	Applications []Application        `json:"applications,omitempty"` // declared in cluster.yaml
 	ForeignKeys  *harness.ForeignKeys `json:"foreign_keys,omitempty"` // nil: none were found
 
-	// OutputWithheld: the cluster had a user's own data, so words in the output of programs are replaced by placeholders.
+	// OutputWithheld: words that may be a secret or a user's own data are replaced by placeholders.
 	OutputWithheld bool `json:"output_withheld,omitempty"`
 }
 

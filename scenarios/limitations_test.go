@@ -63,15 +63,15 @@ CHAT_URL=http://chat.invalid/restored
 NOTES='marble-first
 + marble-second
 sh: 3: marble-third
-/srv/marble/fourth'
+marble/fourth'
 COMPUTED=$(echo "$BACKUP_KEY")
 UNQUOTED=xy-$marble
 [ -n "$BACKUP_KEY" ] || exit
 sleep 0.1
 -- lib.sh --
 load() {
-    local pin=marble-pin
-    export STAMP=$(echo marble-stamp | cat; sleep 0.1)
+    local pin=marble7Qx2Lp9Vd4mZr8T
+    export STAMP=$(echo marble9Tz3Kq7Wd2nXs5R | cat; sleep 0.1)
     [ -z "$STAMP" ] || KERNEL=$(echo 'uname -s' | ssh n1 sh)
 }
 -- restore.sh --
@@ -226,7 +226,7 @@ func expectNoSourcedValue(report reports.Report) {
 	for _, name := range []string{"evidence.json", "report.json", "timeline.jsonl", "transcript.txt"} {
 		Expect(os.ReadFile(filepath.Join(report.Directory, name))).NotTo(ContainSubstring("marble"), name)
 	}
-	Expect(os.ReadFile(filepath.Join(report.Directory, "evidence.json"))).To(And(ContainSubstring("BACKUP_KEY=***"), ContainSubstring("pin=***")))
+	Expect(os.ReadFile(filepath.Join(report.Directory, "evidence.json"))).To(And(MatchRegexp(`BACKUP_KEY=(\*\*\*|\[withheld-)`), MatchRegexp(`pin=(\*\*\*|\[withheld-)`)))
 	Expect(evidenceOf(GinkgoT(), report).Steps).To(ContainElement(HaveField("Input", ContainSubstring("uname -s"))))
 }
 

@@ -53,7 +53,7 @@ func (o *drillFlags) addCluster(c *cobra.Command) *pflag.FlagSet {
 }
 
 func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
-	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "with --preload-from, store and show all program output, even though it may contain the snapshot's data")
+	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "store and show all program output, even though it may contain secrets or the data of --preload-from")
 }
 
 // addRealHosts adds the group of flags for system containers (--cluster).

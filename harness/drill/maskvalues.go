@@ -14,7 +14,7 @@ import (
 func MaskValues[T string | reports.Report](result T, o RunbookOptions) T {
 	var passwords password.Masker
 	runbook.LearnValues(&passwords, o.Env, o.Input)
-	return record.MaskTexts(result, &passwords)
+	return record.MaskTexts(result, passwords.Known)
 }
 
 // MaskArgs returns arguments without their secrets, so that they can be stored. path is the runbook that gets them, whose text

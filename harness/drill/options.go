@@ -33,8 +33,8 @@ type Options struct {
 	S3Endpoint  string        // URL of the S3 server; "": Amazon's
 	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
 	PreloadInfo *dataset.Info
-	// ShowOutput stores and shows all output of programs in a drill with PreloadFrom, as Keep does. Otherwise the words that may
-	// be the snapshot's data are withheld.
+	// ShowOutput stores and shows all text but the values of RunbookOptions.Env. Otherwise the words that may be a secret or
+	// the data of PreloadFrom are withheld.
 	ShowOutput bool
 	// StoreCleared removes the drill's own files from Store when the drill ends.
 	StoreCleared bool

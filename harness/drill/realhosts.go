@@ -37,7 +37,7 @@ func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
 	if err != nil || p.layout == nil {
 		return nil, err
 	}
-	return record.MaskTexts(preview.Of(p.layout, p.runbook), p.newMasker(o)), nil
+	return record.MaskTexts(preview.Of(p.layout, p.runbook), p.previewMask(o)), nil
 }
 
 // loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a

@@ -95,7 +95,7 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.abortWith(breakage{host: host, err: err}) }}
-	d.recorder.Output = newOutputFilter(p, o)
+	d.recorder.Output = p.prepareMasking(&d.recorder.Passwords, o)
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
 	d.site.Backups.Once = o.RestoreOnly
@@ -187,7 +187,6 @@ func mayHaveLostData(o reports.InterruptionOutcome) bool {
 
 // open creates the run directory and the other resources that must exist for as long as any host does.
 func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
-	d.plan.learnSecrets(&d.recorder.Passwords, d.opts)
 	started := time.Now()
 	progress := usernames.InProgress(d.plan.layout, d.opts.Progress)
 	if err := d.recorder.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, progress); err != nil {

@@ -162,7 +162,7 @@ echo 'etcdctl --user root:pw-3 version' | firedrill host exec m1 -- sh -s
 	}
 	says(t, transcript, "-- etcdctl --user 'root:***' version\n",
 		"  $ firedrill host exec m1 -- sh -s\n  < touch /root/by-script\n  exit status 0",
-		"xxx\n  < (13616 bytes of input omitted)\n    ", "cat >/root/zeroes'\n  < (300 bytes of input omitted)\n", "  $ firedrill host exec m1 -- ls /root/by-script\n    /root/by-script")
+		"]\n  < (13616 bytes of input omitted)\n    ", "cat >/root/zeroes'\n  < (300 bytes of input omitted)\n", "  $ firedrill host exec m1 -- ls /root/by-script\n    /root/by-script")
 	if step := r.evidence(t).Steps[0]; step.Input != "touch /root/by-script\n" || step.InputDropped != 0 {
 		t.Errorf("%s: got %.100q, want the whole script as input", step.Command, step.Input)
 	}

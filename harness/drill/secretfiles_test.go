@@ -7,8 +7,6 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 func TestFilesAreSearchedForSecrets(t *testing.T) {
@@ -36,15 +34,6 @@ func TestFilesAreSearchedForSecrets(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
-	}
-}
-
-func TestADryRunNamesNoPartOfAValueAsAMissingProgram(t *testing.T) {
-	masker := new(password.Masker)
-	masker.LearnFile(".env", "WIDGET=one marble\n")
-	learnMissingPrograms(masker, []reports.PlanWarning{{Kind: "program", Items: []reports.PlanItem{{Name: "marble"}, {Name: "quokka"}}}})
-	if got, want := masker.Known("marble and quokka"), "*** and quokka"; got != want {
-		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

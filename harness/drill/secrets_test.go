@@ -205,7 +205,7 @@ func TestOwnS3CredentialsAreRedacted(t *testing.T) {
 				t.Fatalf("it had %d secrets, want 2", len(secrets))
 			}
 			secretless(t, report.Directory, report, told, secrets...)
-			says(t, read(t, report.Directory, "transcript.txt"), "AWS_SECRET_ACCESS_KEY=***", "in two: (S3 credentials)", "at its end: (S3 credentials)", "AWS_REGION=us-east-1")
+			says(t, read(t, report.Directory, "transcript.txt"), "AWS_SECRET_ACCESS_KEY=(S3 credentials)", "in two: (S3 credentials)", "at its end: (S3 credentials)", "AWS_REGION=us-east-1")
 			if found, err := filepath.Glob(filepath.Join(report.Directory, "backups", "*.data")); err != nil || len(found) == 0 {
 				t.Errorf("no backup was kept in a server of its own: %v, %v", found, err)
 			}

@@ -34,7 +34,7 @@ func TestManifestsGiveTheScheduleAndTheSecrets(t *testing.T) {
 	g.Expect(c.LeftOut).To(ConsistOf(HaveField("Name", "restore.sh")))
 	var masker password.Masker
 	c.Job.InKubernetes.Manifests.TeachSecrets(&masker)
-	g.Expect(masker.Text("made-up-id bWFkZS11cC1pZA== etcd-backups")).To(Equal("*** *** etcd-backups"))
+	g.Expect(masker.Known("made-up-id bWFkZS11cC1pZA== etcd-backups")).To(Equal("*** *** etcd-backups"))
 }
 
 func TestAnExportedManifestSuitsAnotherCluster(t *testing.T) {

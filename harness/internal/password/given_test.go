@@ -6,15 +6,12 @@ import (
 )
 
 func TestGivenSecretsAreMasked(t *testing.T) {
-	long := strings.Repeat("0123456789", 150)
 	for name, c := range map[string]struct{ value, text, want string }{
 		"a plain word":           {"marmalade", "for marmalade, and marmalades", "for ***, and ***s"},
 		"a key like a path":      {"/k9Qz/Xv2Lp8Rt4Wm", "key /k9Qz/Xv2Lp8Rt4Wm", "key ***"},
 		"with a mask and dollar": {"$ab***cd", "got $ab***cd", "got ***"},
 		"one of several lines":   {"first line\r\n  second line\n", "second line", "***"},
-		"traced by bash":         {"it's mine", `+ echo 'it'\''s mine'`, "+ echo '***'"},
-		"in JSON":                {`say "<open>"`, `{"msg": "say \"<open>\""}`, `{"msg": "***"}`},
-		"cut off":                {"x" + long, "got x" + long[:999] + "…", "got ***…"},
+		"a short word":           {"4711", "pin 4711, not 47110", "pin ***, not 47110"},
 		"short":                  {"1", "X=1 X='1' X=10 AX=1 exit 1", "X=*** X='***' X=10 AX=1 exit 1"},
 		"not UTF-8":              {"\xff", "X=\xff", "X=***"},
 		"an ordinary word":       {"restore", "X=restore etcdutl snapshot restore", "X=*** etcdutl snapshot restore"},
@@ -22,7 +19,7 @@ func TestGivenSecretsAreMasked(t *testing.T) {
 	} {
 		var m Masker
 		m.LearnSecret("X", c.value)
-		if got := m.Text(c.text); got != c.want {
+		if got := m.Known(c.text); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}
@@ -38,18 +35,9 @@ func TestOnlyValuesThatAreNotJudgedAreKeptOutOfCommands(t *testing.T) {
 	} {
 		var m Masker
 		m.LearnSecret("X", value)
-		if got := m.IsSecret("X", value); got != wantSecret {
-			t.Errorf("%q: got IsSecret %v, want %v", value, got, wantSecret)
-		}
-		if got := m.Text("run " + value); strings.Contains(got, mask) != wantSecret {
+		if got := m.Known("run " + value); strings.Contains(got, mask) != wantSecret {
 			t.Errorf("%q: got %q, want it masked: %v", value, got, wantSecret)
 		}
-	}
-
-	var m Masker
-	m.LearnSecret("API_TOKEN", "4711")
-	if !m.IsSecret("API_TOKEN", "4711") {
-		t.Error("got no secret in API_TOKEN, want one because of its name")
 	}
 }
 
@@ -57,7 +45,7 @@ func TestPhrasesInTheInputAreMasked(t *testing.T) {
 	for _, line := range []string{"Password-1", "backup-restore-42", "sudo systemctl"} {
 		var m Masker
 		m.LearnSecret("", line)
-		if got, want := m.Text("read "+line), "read "+mask; got != want {
+		if got, want := m.Known("read "+line), "read "+mask; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -18,6 +19,11 @@ var (
 	wordOrNumber = lazyregexp.New(`^([A-Za-z][a-z]+|[A-Z]+|\d+)$`)
 	// server matches the beginning of a URL, up to its path.
 	server = lazyregexp.New(`^https?://[\w.:-]+/`)
+	// privateKey matches the beginning of a private key: of PEM, PGP or age, or in base64, as in a kubeconfig.
+	privateKey = lazyregexp.New(`-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?s:.{0,200}?)[A-Za-z0-9+/]{16}|AGE-SECRET-KEY-[0-9A-Z-]{20}|` +
+		`LS0tLS1CRUdJT\w{0,20}(UFJJVkFURSBLRVktLS0t|BSSVZBVEUgS0VZLS0tL|QUklWQVRFIEtFWS0tLS)`)
+	// shortName matches a short word that is common in commands: a port of etcd, a file mode, a duration, a flag or a path.
+	shortName = lazyregexp.New(`^(etcd\d?|2379|2380|0[4-7][045][045]|\d+(ms|[smh])|[-/][\w./-]*)$`)
 )
 
 // memberIDLength is the length of etcd's IDs in hexadecimal, which look like tokens.
@@ -29,10 +35,20 @@ func (m *Masker) KeepVisible(names ...string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.public = append(m.public, names...)
-	m.vocabulary.Add(names...)
-	for _, name := range names { // as in --initial-cluster
-		m.spelledOut.Store(name, nil)
-	}
+}
+
+// Learn remembers the passwords in a command or a script, and the variables that hold them.
+func (m *Masker) Learn(script string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.learn(script)
+}
+
+// HasValues reports whether the masker has learned a secret, even one that is too ordinary to mask.
+func (m *Masker) HasValues() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.found
 }
 
 // LearnFile remembers the values that Redact would replace in a file, the tokens in its URLs, and the values of the variables
@@ -44,17 +60,12 @@ func (m *Masker) LearnFile(path, text string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	m.learnPrivateKeys(text)
+	m.found = m.found || hasPrivateKey(text)
 	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
-	m.learnIfShell(f.text)
-	m.learnUnquotedValues(f)
-	m.learnTracing(f.text)
 	if f.isOneSecret() {
 		for line := range strings.Lines(f.text) {
 			m.learnLiteral(line)
-			last := line[strings.LastIndexByte(line, ':')+1:] // as in .pgpass
-			m.learnLiteral(last)
-			m.noteIfUnmaskable(path, last)
+			m.learnLiteral(line[strings.LastIndexByte(line, ':')+1:]) // as in .pgpass
 		}
 		return
 	}
@@ -62,23 +73,6 @@ func (m *Masker) LearnFile(path, text string) {
 	_, inURLs := f.inURLs()
 	inURLs = slices.DeleteFunc(inURLs, func(s span) bool { return len(f.value(s)) <= memberIDLength || !isToken(f.value(s)) })
 	m.learnLiterals(f, append(f.literalSecrets(), inURLs...))
-}
-
-// learnIfShell learns from a file that may be a script or have settings. Each line of a key or of a list would parse as a
-// command, so only a file with #! has commands.
-func (m *Masker) learnIfShell(text string) {
-	if strings.HasPrefix(text, "#!") {
-		m.KeepCommand(text)
-	}
-	m.learnSettings(text)
-}
-
-// learnTracing notes whether a text turns on `set -x` or `set -v`, with which prompt, and whether it lists the variables.
-func (m *Masker) learnTracing(text string) {
-	m.mayTrace = m.mayTrace || startsTrace.MatchString(text)
-	m.isVerbose = m.isVerbose || (m.mayTrace && startsVerbose.MatchString(text))
-	m.prompts.learn(text)
-	m.listsVariables = m.listsVariables || listCommand.MatchString(text)
 }
 
 // LearnSetting is like LearnFile for one variable.
@@ -95,17 +89,16 @@ func (m *Masker) LearnScript(source string, args []string) {
 	for i, arg := range args { // as assignments to $1, $2, …
 		fmt.Fprintf(&script, "\n%d=%s", i+1, words.Quote(arg))
 	}
-	m.mu.Lock()
-	m.unquoted.noteRunbook(source)
-	m.mu.Unlock()
 	m.Learn(script.String())
-	m.KeepCommand(script.String())
 	m.LearnArguments(args)
 }
 
 // LearnArguments remembers the secrets among the arguments of a program, including tokens without any context.
 func (m *Masker) LearnArguments(args []string) {
-	m.Args(args)
+	editArgs(args, func(line string) string {
+		m.Learn(line)
+		return line
+	})
 	for _, arg := range args {
 		m.LearnFile("", arg)
 		if hasToken(arg) && !strings.Contains(strings.TrimRight(arg, "="), "=") && !strings.Contains(arg, "://") {
@@ -128,33 +121,9 @@ func isMemberID(word string) bool {
 	return len(word) <= memberIDLength && hexadecimal.MatchString(word)
 }
 
-// A runbook may send the same long input with each command, which then waits for the search.
-const (
-	minSearched = 1 << 10 // bytes of a text whose spans are kept
-	maxSearched = 64      // such texts
-)
-
 // learn remembers the secrets in a script, and the variables that hold its passwords. It returns the spans to mask.
 func (m *Masker) learn(script string) []span {
-	if len(script) < minSearched {
-		return m.search(script)
-	}
-	if spans, ok := m.searched[script]; ok {
-		return spans
-	}
-
-	if m.searched == nil || len(m.searched) >= maxSearched {
-		m.searched = map[string][]span{}
-	}
-	valid := m.searched // learnVariable drops it
-	valid[script] = m.search(script)
-	return valid[script]
-}
-
-func (m *Masker) search(script string) []span {
-	m.learnPrivateKeys(script)
-	m.learnTracing(script)
-	m.unquoted.noteNamedSources(script)
+	m.found = m.found || hasPrivateKey(script)
 	f := m.fragment(script)
 	for _, s := range (&search{file: f}).values() {
 		if !f.isInMessage(s) {
@@ -189,7 +158,6 @@ func (m *Masker) learnVariable(name string, k kind) {
 	}
 	if old, isKnown := m.variables[name]; len(m.variables) < maxVariables && (!isKnown || k > old) {
 		m.variables[name] = k
-		m.searched = nil // an earlier text may assign the variable
 	}
 }
 
@@ -215,33 +183,43 @@ func (m *Masker) learnLiterals(f file, spans []span) {
 				m.learnLiteral(beforeComment)
 			}
 		}
-		m.noteIfUnmaskable(f.path, value)
 	}
 }
 
-// learnLiteral remembers a value unless a drill may be evaluated by it. That includes the server of a URL, which explains why a
-// command has failed.
+// learnLiteral remembers a value that is written in a file or a script. It does not mask the server of a URL, which explains why
+// a command has failed.
 func (m *Masker) learnLiteral(value string) {
 	value = strings.TrimSpace(value)
-	m.learnShort(value)
-	isShort := isShortButDistinct(value)
-	if (affectsEvaluation(value) && !isShort) || isCommandPhrase(value) || strings.Contains(value, mask) {
+	m.found = m.found || (letter.MatchString(value) && value != Redacted && !strings.Contains(value, mask))
+	if isCommandPhrase(value) || strings.Contains(value, mask) {
 		return
 	}
-	s := secret{text: value, isWord: isShort || wordOrNumber.MatchString(value)}
+	s := secret{text: value, isWord: wordOrNumber.MatchString(value)}
 	if start := server.FindString(value); start != value && randomLength(start) == 0 {
 		s.visible = len(start)
 	}
 	m.remember(s)
 }
 
-// remember adds a value to those that are masked wherever they appear.
+// minMasked is the length in bytes of the shortest value that is masked without its context.
+const minMasked = 4
+
+// remember adds a value to those that are masked wherever they appear, unless a drill may be evaluated by it.
 func (m *Masker) remember(s secret) {
-	if s.isDistinct() && !m.isPublic(s.text) && !strings.Contains(s.text, argQuote) {
-		m.knownMu.Lock()
-		defer m.knownMu.Unlock()
-		m.values.add(s)
+	isEvaluated := affectsEvaluation(s.text)
+	if len(s.text) < minLearned {
+		isEvaluated = len(s.text) < minMasked || allowlist.IsCommon(s.text) || shortName.MatchString(s.text) || computed.MatchString(s.text)
+		s.isWord = true
 	}
+	if !isEvaluated && !m.isPublic(s.text) && !strings.Contains(s.text, argQuote) {
+		m.found = true
+		m.known.add(s)
+	}
+}
+
+func hasPrivateKey(text string) bool {
+	hasCue := strings.Contains(text, "PRIVATE KEY") || strings.Contains(text, "AGE-SECRET-KEY-") || strings.Contains(text, "LS0tLS1CRUdJT")
+	return hasCue && privateKey.MatchString(text)
 }
 
 func (m *Masker) isPublic(value string) bool {

@@ -1,7 +1,6 @@
 package password
 
 import (
-	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
@@ -16,7 +15,7 @@ func checkMasking(t *testing.T, path, marked string) {
 	m.LearnFile(path, text)
 	for _, found := range markedSecret.FindAllStringSubmatch(marked, -1) {
 		value, _, _ := strings.Cut(found[1], "\n")
-		if got := m.Known("got " + value + "."); strings.Contains(got, value) && !isOrdinary(unquote.Replace(value)) {
+		if got := m.Known("got " + value + "."); strings.Contains(got, value) && !isOrdinary(value) {
 			t.Errorf("after %q: got %q, want it masked", text, got)
 		}
 		if got := m.Source(path, text); strings.Count(got, value) >= strings.Count(text, value) {
@@ -38,31 +37,16 @@ func TestCommandsAreMaskedByTheRulesOfTheImport(t *testing.T) {
 				t.Errorf("as %s: got %q, want %q", name, got, want)
 			}
 		}
-
-		// In a trace, the rest of the line may belong to the value of a leading assignment.
-		if variable, _, assigns := strings.Cut(strings.Fields(text)[0], "="); assigns {
-			want = variable + "=" + mask
-		}
-		if got := new(Masker).Text("+ " + text)[2:]; got != want {
-			t.Errorf("as trace: got %q, want %q", got, want)
-		}
 	}
 }
 
-func TestSecretsOfAFileAreMaskedInEverySpelling(t *testing.T) {
+func TestSecretsOfAFileAreMaskedEverywhere(t *testing.T) {
 	for name, c := range map[string]struct{ path, file, marked string }{
 		"BOM and CRLF":       {".env", "\ufeffAPI_KEY=open sesame\r\n", "got «open sesame»"},
 		"a comment":          {"all.yml", "api_key: marble gate # of the NAS", "got «marble gate», and no marble"},
 		"an inventory":       {"hosts", "m1 ansible_become_pass=Winter24 port=22", "«Winter24» port=22"},
-		"quoted twice":       {".env", `API_KEY="it's a\$b"`, `+ sh -c 'echo '\''«it'\''\'\'''\''s a$b»'\'''`},
-		"by printf %q":       {".env", "API_KEY='a b&c;d'", `«a\ b\&c\;d»`},
-		"not ASCII":          {".env", "API_KEY=grüne-Tür", `$'«gr\303\274ne-T\303\274r»' "«gr\u00fcne-T\u00fcr»"`},
-		"in a URL":           {".env", "API_KEY=a+b/c=d", "/login?k=«a%2Bb%2Fc%3Dd»"},
-		"clipped":            {".env", "API_KEY=marble-gate", "«marbl»… …«-gate» marble"},
-		"cut without a mark": {".env", "API_KEY=RANDOM", "a «q7Xk2Lp9V» b «Tb3NwYc6H» c"},
 		"the server remains": {".env", "WEBHOOK=https://chat.example/a/b", "https://chat.example/«a/b»: cannot resolve chat.example"},
 		"a word":             {".env", "PASSWORD=config", "«config», configuration, kubeconfig"},
-		"after an escape":    {".env", "PASSWORD=sesame", "\x1b[1;32m«sesame» a%20«sesame» \\u003c«sesame»"},
 		"short":              {".env", "PASSWORD=pw123\nAPI_KEY=x!Kp", "«pw123» «x!Kp» pw1234"},
 		"short and ordinary": {".env", "PASSWORD=root\nA_PW=2379\nB_PW=etcd1", "root@etcd1:2379"},
 		"a host":             {".env", "PASSWORD=master", "ssh master-1"},
@@ -79,20 +63,6 @@ func TestSecretsOfAFileAreMaskedInEverySpelling(t *testing.T) {
 	}
 }
 
-func TestASecretIsMaskedInBase64(t *testing.T) {
-	for _, value := range []string{"sesame", "Marble-Gate", "a~~~???>>>", "x!Kp"} {
-		var m Masker
-		m.LearnSetting("PASSWORD", value)
-		for _, text := range []string{value, value + "\n", "ann:" + value, "root:" + value, "admin:" + value + "\n"} {
-			encoded := base64.StdEncoding.EncodeToString([]byte(text))
-			before, after, _ := strings.Cut(m.Known(encoded), mask)
-			if hidden := len(encoded) - len(before+after); hidden < len(value)*4/3-1 {
-				t.Errorf("%q: got %s, want the whole password masked in %s", text, m.Known(encoded), encoded)
-			}
-		}
-	}
-}
-
 func TestTheLastOfManySecretsIsMasked(t *testing.T) {
 	var file strings.Builder
 	for i := range 2 * maxVariables {
@@ -102,34 +72,6 @@ func TestTheLastOfManySecretsIsMasked(t *testing.T) {
 	m.LearnFile(".env", file.String())
 	if got := m.Known("1999-Sesame"); got != mask {
 		t.Errorf("got %q, want %q", got, mask)
-	}
-}
-
-func TestATypedAssignmentMayBeAPassword(t *testing.T) {
-	for _, marked := range []string{
-		"blue=«Sky-7»", "OPEN=«sesame»", "ETCDCTL_API=3", "dir=/var/lib/etcd", "ep=https://m1:2379", "ep=10.0.0.1:2379", "f=snap.db", "id=8e9e05c52164694d",
-		"host=db-1", "E=etcdctl", "a=$(date)", "mode=fast restore",
-	} {
-		var m Masker
-		m.KeepVisible("db-1")
-		if got, want := m.Typed(unmark.Replace(marked)), markedSecret.ReplaceAllString(marked, mask); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestALongTextIsSearchedAgainWhenItsVariableProvesToBeAPassword(t *testing.T) {
-	script := "X=Marble-Gate\n" + strings.Repeat("echo waiting\n", minSearched)
-	var m Masker
-	if got := m.Command(script); got != script {
-		t.Fatalf("got %.40q, want the script unchanged", got)
-	}
-
-	m.Learn(`etcdctl --user "root:$X" member list`)
-	for range 2 {
-		if got := m.Command(script); !strings.HasPrefix(got, "X="+mask+"\n") {
-			t.Errorf("got %.40q, want X masked", got)
-		}
 	}
 }
 

@@ -131,27 +131,30 @@ func TestMaskArgs(t *testing.T) {
 	}
 }
 
-func TestInputOfACommandThatAsksIsMasked(t *testing.T) {
-	for _, c := range []struct{ command, input, want string }{
-		{"etcdctl user add ann", "pw\npw\n", "***\n***\n"},
-		{"sudo -S sh", "pw\nls\n", "***\nls\n"},
-		{"etcdctl --user root get k", "pw", "***"},
-		{"etcdctl --user root:*** put k", "value\n", "value\n"},
-		{"sh -s", "ls\netcdctl --user root:pw get k\n", "ls\netcdctl --user root:*** get k\n"},
-	} {
-		if got := new(Masker).Input(c.command, c.input); got != c.want {
-			t.Errorf("%s < %q: got %q, want %q", c.command, c.input, got, c.want)
-		}
-	}
-}
-
 func TestMaskerRemembersPasswords(t *testing.T) {
 	var m Masker
 	m.Learn(`etcdctl --user root:sesame --password "$X" --dest-user root:etcd`)
-	m.Text("+ X=hunter2\n      --password string   the password\n")
-	const output, want = "sesame, hunter2; etcd string", "***, ***; etcd string"
-	if got := m.Text(output); got != want {
+	m.Output("      --password string   the password\n")
+	const output, want = "sesame; etcd string\n+ etcdctl --user root:pw\n", "***; etcd string\n+ etcdctl --user root:***\n"
+	if got := m.Output(output); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestACommandKeepsTheVariableThatHoldsItsPassword(t *testing.T) {
+	const command = `PW=$(cat /etc/pw); etcdctl --user "root:$PW" --password {{ vault_pw }} get k`
+	if got := new(Masker).Command(command); got != command {
+		t.Errorf("got %q, want it unchanged", got)
+	}
+}
+
+func TestAValueInACutHereDocumentIsMasked(t *testing.T) {
+	for _, text := range []string{"cat >.env <<EOF\nDB_PASSWORD=sesame", "etcdctl user add ann <<EOF\nsesame\n", "sh <<EOF\nmysqldump -psesame db\n"} {
+		for _, got := range []string{new(Masker).Command(text), new(Masker).Source("a.sh", text)} {
+			if strings.Contains(got, "sesame") {
+				t.Errorf("got %q, want no password", got)
+			}
+		}
 	}
 }
 

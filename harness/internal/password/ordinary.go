@@ -37,15 +37,6 @@ func isOrdinary(value string) bool {
 	return len(value) < minLearned || isInOrdinaryWord(value)
 }
 
-// unusual matches characters that do not follow each other in a word or a number.
-var unusual = lazyregexp.New(`[a-z][A-Z]|\pL.*[\d!@#%^&*+?]|[\d!@#%^&*+?].*\pL`)
-
-// isShortButDistinct reports whether a value is shorter than minLearned, but unlike a word, a number, a path or a name of etcd.
-func isShortButDistinct(value string) bool {
-	isShort := keyLength <= len(value) && len(value) < minLearned
-	return isShort && unusual.MatchString(value) && !strings.HasPrefix(value, "/") && !strings.Contains(value, "etcd")
-}
-
 func isInOrdinaryWord(text string) bool {
 	lower := strings.ToLower(text)
 	return slices.ContainsFunc(ordinaryWords, func(word string) bool { return strings.Contains(word, lower) })

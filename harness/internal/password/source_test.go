@@ -15,19 +15,6 @@ func TestASourceKeepsItsLinesAndLosesItsSecrets(t *testing.T) {
 	}
 }
 
-func TestTemplatesWithASecret(t *testing.T) {
-	for command, want := range map[string]bool{
-		"login {{ vault_password | quote }}":               true,
-		"login {{ lookup('env', 'API_TOKEN') }}":           true,
-		"restore --token {{ etcd_initial_cluster_token }}": false,
-		"passwd {{ inventory_hostname }}":                  false,
-	} {
-		if got := new(Masker).TemplateHasSecret(command); got != want {
-			t.Errorf("%s: got %t, want %t", command, got, want)
-		}
-	}
-}
-
 func TestASourceLosesTheSecretsThatTheImportOnlyLists(t *testing.T) {
 	script := madeUp.Replace(sh + "SECRET=open-door\nretry mysqldump -p'a b' db\ncurl https://store.example/UUID\n")
 	const want = sh + "SECRET=***\nretry mysqldump -p'***' db\ncurl https://store.example/***\n"
@@ -47,7 +34,7 @@ func TestATokenIsASecretUnderAHarmlessName(t *testing.T) {
 		"snapshot-2026-12-31T01-58-26Z.db":  false,
 		"m1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380": false,
 	} {
-		if got := new(Masker).IsSecret("x", madeUp.Replace(value)); got != want {
+		if got := hasToken(madeUp.Replace(value)); got != want {
 			t.Errorf("%s: got %t, want %t", value, got, want)
 		}
 	}

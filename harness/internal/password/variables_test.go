@@ -16,7 +16,7 @@ func TestTheSecretsOfVariablesAreMasked(t *testing.T) {
 		madeUp.Replace("open-door, mysqldump -pwolf a, https://store.example/UUID"): "***, ***, ***",
 		"got gh1 it's $(x), sesame99, tiger123 and lion4567":                        "got ***, ***, *** and ***",
 	} {
-		if got := m.Text(text); got != want {
+		if got := m.Command(text); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}

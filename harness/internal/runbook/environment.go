@@ -87,6 +87,17 @@ func (r *Runbook) LearnSecrets(m *password.Masker) {
 	LearnValues(m, r.inherited, nil)
 }
 
+// LearnGivenValues tells a masker the variables that come from firedrill's environment, and those of the other variables and of
+// the lines of input that may be secret.
+func (r *Runbook) LearnGivenValues(m *password.Masker, mayBeSecret func(value string) bool) {
+	isPlain := func(value string) bool { return !r.Options.MaskValues && !mayBeSecret(value) }
+	env := slices.DeleteFunc(slices.Clone(r.Options.Env), func(pair string) bool {
+		_, value, _ := strings.Cut(pair, "=")
+		return isPlain(value) && !slices.Contains(r.inherited, pair)
+	})
+	LearnValues(m, env, slices.DeleteFunc(slices.Clone(r.Options.Input), isPlain))
+}
+
 // LearnSecrets tells a masker the secrets in these options, and in the text of the runbook that gets them.
 func (o Options) LearnSecrets(m *password.Masker, source string) {
 	m.LearnScript(source, o.Args)

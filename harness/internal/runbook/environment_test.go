@@ -75,7 +75,7 @@ func TestSecretsAmongVariablesAndInputAreLearned(t *testing.T) {
 		}
 		var m password.Masker
 		r.LearnSecrets(&m)
-		if got := m.Text("marmalade in springfield by periwinkle"); got != want {
+		if got := m.Known("marmalade in springfield by periwinkle"); got != want {
 			t.Errorf("with MaskValues %v: got %q, want %q", maskValues, got, want)
 		}
 	}

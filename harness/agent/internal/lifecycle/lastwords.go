@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -30,7 +29,7 @@ func (w *LastWords) Add(line []byte) {
 	case begins(line, `{"level":"error"`, `{"level":"warn"`) && bytes.Contains(line, []byte(`"error":`)):
 		w.warning = append(w.warning[:0], line...)
 	case w.plain == nil && line[0] != '{':
-		w.plain = []byte(new(password.Masker).Output(string(line))) // a start script may print a value
+		w.plain = bytes.Clone(line)
 	}
 }
 

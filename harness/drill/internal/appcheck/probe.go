@@ -51,11 +51,8 @@ func New(app layout.Application, recorder *record.Recorder, shell Shell) *Probe 
 	return &Probe{app: app, recorder: recorder, shell: shell}
 }
 
-// Begin adds the application to the evidence, and registers the passwords in its commands for masking.
+// Begin adds the application to the evidence.
 func (p *Probe) Begin() {
-	p.recorder.Passwords.Learn(p.app.Check)
-	p.recorder.Passwords.Learn(p.app.BeforeStrike)
-	p.recorder.Output.Learn(p.app.Name, p.app.Check, p.app.BeforeStrike)
 	p.recorder.AddApplication(harness.ApplicationRecord{Name: p.app.Name, Prefix: p.app.Prefix, Host: p.app.Host})
 }
 

@@ -22,6 +22,7 @@ func runningProbe(t *testing.T, at answer) *Probe {
 	NewWithT(t).Expect(recorder.Open(t.TempDir(), "test", time.Now(), nil)).To(Succeed())
 	t.Cleanup(func() { recorder.Close() })
 	app := layout.Application{Name: "orders", Host: "pg-1", Check: "PGPASSWORD=made-up-secret psql"}
+	recorder.Passwords.Learn(app.Check)
 	p := New(app, recorder, func(context.Context, string, time.Duration) (harness.Output, error) {
 		return at(int(recorder.Now() / time.Second))
 	})

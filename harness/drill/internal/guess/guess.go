@@ -48,6 +48,7 @@ func (r Recorder) Take(ctx context.Context, report realstep.Step) (rest realstep
 			recorder.AddAssumption("your nodes have %s", report.Title)
 		}
 	case realstep.GuessedImage:
+		recorder.Output.LearnFact(report.Title)
 		recorder.AddAssumption("your nodes can pull %s", recorder.Output.Text(report.Title))
 	case realstep.GuessedName:
 		if !r.takeName(ctx, report.Title, path.Base(report.Key)) && report.Key != "" {

@@ -1,6 +1,6 @@
 // Package record writes what happens during a drill to its run directory: the evidence for the checks, the timeline, the
 // transcript and etcd's logs. It also provides the clock for all timestamps. Other packages pass their observations to the
-// Recorder, which masks passwords and redacts the data of a user's snapshot.
+// Recorder, which masks passwords, and withholds the words that may be a secret or the data of a user's snapshot.
 //
 // A runbook could modify these files, so each one is verified against what was written before the checks run.
 //
@@ -47,9 +47,6 @@
 // firedrill never reruns a command to compute `expanded`. These stay unexpanded:
 //
 //   - a word with `$(…)`, and a variable of a script that ssh passes to a host
-//   - a variable named like a secret, such as `API_TOKEN`, or one masked by `--env NAME`, and any other variable with the same
-//     value
-//   - a variable whose value is a long random word, or a URL with one. Hexadecimal IDs and paths are expanded.
 //   - an array of 32 or more elements, and values beyond 2000 characters in one command
 //   - in a script for `sh`: `"$@"`, and all variables of a command if one value has a line break or is not ASCII
 package record

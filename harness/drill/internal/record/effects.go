@@ -15,7 +15,7 @@ func (r *Recorder) AddEffect(e harness.StepEffect) {
 }
 
 func (r *Recorder) maskEffect(e *harness.StepEffect) {
-	mask := func(line *string) { r.maskTexts(line) }
+	mask := func(line *string) { *line = r.Passwords.Command(*line) }
 	e.Added = edited(e.Added, mask)
 	e.Removed = edited(e.Removed, mask)
 }

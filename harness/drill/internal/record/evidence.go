@@ -45,7 +45,7 @@ func (r *Recorder) Begin(known harness.Evidence) {
 	known.Survivors = []harness.SurvivorRead{}
 	known.Rerun = r.Passwords.Command(known.Rerun)
 	r.update(func(ev *harness.Evidence) { *ev = known })
-	r.learnOwnWords()
+	r.LearnOwnWords()
 }
 
 // Mark records that the drill reached a milestone now, unless that is already recorded.
@@ -478,7 +478,7 @@ const maxLastWords = 300
 
 // AddDown records a member whose etcd is not running after the recovery.
 func (r *Recorder) AddDown(m harness.DownMember) {
-	m.LastWords = words.Clip(r.Passwords.Text(m.LastWords), maxLastWords)
+	m.LastWords = words.Clip(r.Passwords.Command(m.LastWords), maxLastWords)
 	r.update(func(ev *harness.Evidence) { ev.Down = append(ev.Down, m) })
 }
 

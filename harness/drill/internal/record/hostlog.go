@@ -15,7 +15,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
@@ -30,7 +29,8 @@ type HostLog struct {
 	peered  sync.Once
 
 	mu       sync.Mutex
-	masked   password.Log // masks each line at once, because the log of a killed drill is not masked afterwards
+	mask     func(lines string) string
+	unmasked []byte // the beginning of a line
 	file     *files.Record
 	withheld *withheldLog // redacts the log before writing to file; nil: no redaction
 	boot     int64        // the size of the log when the host last booted
@@ -51,9 +51,12 @@ const startsElection = "is starting a new election"
 
 const tailBytes = 4096
 
+// maxLogLine is the length in bytes above which an incomplete line is masked and stored without waiting for its end.
+const maxLogLine = 1 << 20
+
 // newHostLog creates the log of a host in a run directory. broke is called if the log cannot be written, and full if etcd
 // reports a full disk.
-func newHostLog(dir, host string, passwords *password.Masker, broke func(error), full func()) (*HostLog, error) {
+func newHostLog(dir, host string, mask func(string) string, broke func(error), full func()) (*HostLog, error) {
 	parent := filepath.Join(dir, "hosts", host)
 	if err := os.MkdirAll(parent, 0o700); err != nil {
 		return nil, fmt.Errorf("create the directory for %s's log: %w", host, err)
@@ -62,7 +65,7 @@ func newHostLog(dir, host string, passwords *password.Masker, broke func(error),
 	if err != nil {
 		return nil, fmt.Errorf("open %s's log: %w", host, err)
 	}
-	return &HostLog{host: host, broke: broke, full: full, masked: password.Log{Masker: passwords}, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
+	return &HostLog{host: host, broke: broke, full: full, mask: mask, file: f, peering: make(chan struct{}), more: make(chan struct{})}, nil
 }
 
 // beginWithholding starts redacting the stored log, and writes the unredacted log to path.
@@ -87,18 +90,26 @@ func (l *HostLog) keep(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.readLines(p)
-	if err := l.store(l.masked.Add(p)); err != nil {
+	l.unmasked = append(l.unmasked, p...)
+	end := len(l.unmasked)
+	if end <= maxLogLine {
+		end = bytes.LastIndexByte(l.unmasked, '\n') + 1
+	}
+	if err := l.store(end); err != nil {
 		l.broke(err)
 		return 0, err
 	}
 	return len(p), nil
 }
 
-// store saves masked lines; l.mu is held.
-func (l *HostLog) store(lines string) error {
-	if lines == "" {
+// store masks and saves the first n bytes of unmasked; l.mu is held.
+func (l *HostLog) store(n int) error {
+	if n == 0 {
 		return nil
 	}
+	lines := l.mask(string(l.unmasked[:n]))
+	l.unmasked = append(l.unmasked[:0], l.unmasked[n:]...)
+
 	l.tail = append(l.tail, lines...)
 	if extra := len(l.tail) - tailBytes; extra > 0 {
 		l.tail = append(l.tail[:0], l.tail[extra:]...)
@@ -147,7 +158,7 @@ func (l *HostLog) Path() string {
 func (l *HostLog) CameUp() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.store(l.masked.End()); err != nil {
+	if err := l.store(len(l.unmasked)); err != nil {
 		l.broke(err)
 	}
 	l.boot = l.file.Size()
@@ -222,9 +233,9 @@ func (l *HostLog) Intact() error {
 func (l *HostLog) Close() (err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	err = l.store(l.masked.End())
+	err = l.store(len(l.unmasked))
 	if l.withheld != nil {
-		err = errors.Join(err, l.withheld.close())
+		err = errors.Join(err, l.withheld.complete.Close())
 	}
 	return errors.Join(err, l.file.Close())
 }

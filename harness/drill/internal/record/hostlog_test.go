@@ -6,13 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
 // What etcd says of its usage hides what it does not like.
 func TestLastLinesOmitUsage(t *testing.T) {
-	l, err := newHostLog(t.TempDir(), "m1", new(password.Masker), func(error) {}, func() {})
+	l, err := newHostLog(t.TempDir(), "m1", unchanged, func(error) {}, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +33,7 @@ func TestLastLinesOmitUsage(t *testing.T) {
 func TestFullDiskInLogIsReported(t *testing.T) {
 	told := 0
 	var l *HostLog
-	l, err := newHostLog(t.TempDir(), "m1", new(password.Masker), func(err error) { t.Error(err) }, func() {
+	l, err := newHostLog(t.TempDir(), "m1", unchanged, func(err error) { t.Error(err) }, func() {
 		if told++; !diskfull.In(l.Last(1)) {
 			t.Errorf("the last line is %q", l.Last(1))
 		}
@@ -54,7 +53,7 @@ func TestFullDiskInLogIsReported(t *testing.T) {
 // The line is seen wherever the stream was cut, and what never
 // comes is not waited for when the drill ends.
 func TestAwaitPeerPort(t *testing.T) {
-	l, err := newHostLog(t.TempDir(), "m1", new(password.Masker), func(error) {}, func() {})
+	l, err := newHostLog(t.TempDir(), "m1", unchanged, func(error) {}, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +82,7 @@ func TestAwaitPeerPort(t *testing.T) {
 }
 
 func TestElectionsAreCountedAcrossWrites(t *testing.T) {
-	l, err := newHostLog(t.TempDir(), "m1", new(password.Masker), func(err error) { t.Error(err) }, func() {})
+	l, err := newHostLog(t.TempDir(), "m1", unchanged, func(err error) { t.Error(err) }, func() {})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // exception is a part of the evidence that is not masked.
@@ -68,8 +66,8 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 	return names
 })
 
-// searched are the types that maskEvidence has already searched for passwords, by rules that understand commands and source
-// code. Only the known passwords are masked in them again, which also covers a field that those rules leave out.
+// searched are the types whose commands and source code have already been searched for passwords. Only the known passwords are
+// masked in them again, which also covers their other fields.
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
 
 // reportKeys are the report fields that must not be masked, because firedrill generates them and uses them as lookup keys when
@@ -77,9 +75,9 @@ var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTra
 var reportKeys = strings.Fields(`Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check
 	PlanPart.Kind PlanFact.Name PlanWarning.Kind PlanFlag.Name`)
 
-// MaskTexts returns a copy of a report or of a text without the known passwords. It changes no enumeration.
-func MaskTexts[T any](value T, passwords *password.Masker) T {
-	editStrings(reflect.ValueOf(&value).Elem(), "", passwords.Known, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
+// MaskTexts returns a copy of a report or of a text, with each string masked. It changes no enumeration.
+func MaskTexts[T any](value T, mask func(string) string) T {
+	editStrings(reflect.ValueOf(&value).Elem(), "", mask, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
 		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
 		if isEnumeration || slices.Contains(reportKeys, field) {
 			return nil

@@ -17,6 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
 // A failure of withholding usually means that a check or a diagnosis reads a message whose words are missing in withhold's
@@ -45,6 +47,14 @@ func TestWithholdingAndMaskingChangeNoVerdictOrCause(t *testing.T) {
 
 			if place := expectSame("withholding", withheld(*ev)); place != wantPlace {
 				t.Errorf("after withholding: got the cause at %q, want it at %q", place, wantPlace)
+			}
+			shown := filtered(*ev, withhold.ForSecrets(ev.Started))
+			if place := expectSame("filtering", shown); place != wantPlace {
+				t.Errorf("after filtering: got the cause at %q, want it at %q", place, wantPlace)
+			}
+			hasRunbook := ev.RunbookFile.Path != "" || slices.ContainsFunc(ev.Steps, func(s harness.StepRecord) bool { return s.By != "" })
+			if line := words.FirstLine(shown.Procedure.Failed); hasRunbook && strings.Contains(line, "[withheld-") {
+				t.Errorf("got the failure %q, want %q", line, words.FirstLine(ev.Procedure.Failed))
 			}
 			// A secret may be a part of the runbook's name, or of the command at fault, so the place can change.
 			expectSame("masking common secrets", finished(*ev, likelySecrets(ev)...))
@@ -75,11 +85,11 @@ func withShortWordsMasked(t *testing.T, ev harness.Evidence) *harness.Evidence {
 	if err != nil {
 		t.Fatal(err)
 	}
-	words := shortWord.FindAllString(string(text), -1)
-	slices.Sort(words)
+	short := shortWord.FindAllString(string(text), -1)
+	slices.Sort(short)
 
 	var r Recorder
-	for _, word := range slices.Compact(words) {
+	for _, word := range slices.Compact(short) {
 		r.Passwords.LearnSetting("PASSWORD", word)
 	}
 	r.maskEvidence(&ev)

@@ -34,7 +34,7 @@ func (r *Recorder) rejections() (all []harness.Rejection) {
 		last := l.rejection
 		l.mu.Unlock()
 		if last.entry != "" {
-			message := words.ErrorIn(r.Passwords.Text(last.entry))
+			message := words.ErrorIn(r.Passwords.Command(last.entry))
 			all = append(all, harness.Rejection{Host: l.host, At: last.received.Sub(r.timeline.start), Message: message})
 		}
 	}

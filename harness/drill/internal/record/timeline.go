@@ -46,7 +46,11 @@ func (r *Recorder) SayRoutine(kind harness.EventKind, host, format string, args 
 
 // SayEvent records an event at the present offset.
 func (r *Recorder) SayEvent(e harness.Event) {
-	e.Text = r.Passwords.Text(e.Text)
+	if e.Kind == harness.RunbookEvent {
+		e.Text = r.Passwords.Output(e.Text)
+	} else {
+		e.Text = r.Passwords.Command(e.Text)
+	}
 	e.Text = r.withholdInEvent(e)
 
 	t := &r.timeline

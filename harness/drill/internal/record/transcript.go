@@ -11,14 +11,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/files"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
 // Transcript writes transcript.txt, which shows each step's command, output and duration, as an operator would paste them into
 // a ticket. The file has only printable characters, so it is safe to show on a terminal. evidence.json has the raw output.
 type Transcript struct {
-	output *withhold.Filter // see Recorder.Output
-
 	mu   sync.Mutex
 	file *files.Record
 	said bool // Say has already written all of the runbook's output
@@ -52,6 +49,7 @@ func (r *Recorder) AddStep(step harness.StepRecord) error {
 		}
 	})
 	r.learnStep(step)
+	withholdIn(r.Output, &step)
 	return r.Transcript.Add(step)
 }
 
@@ -98,8 +96,6 @@ func newTranscript(dir string) (*Transcript, error) {
 
 // Add writes a step.
 func (t *Transcript) Add(s harness.StepRecord) error {
-	withholdIn(t.output, &s)
-
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var b strings.Builder
@@ -148,11 +144,11 @@ func indent(b *strings.Builder, prefix, text string) {
 	}
 }
 
-// Say adds a line that a runbook printed.
+// Say adds a line that a runbook printed, which must be filtered already.
 func (t *Transcript) Say(at time.Duration, by, line string) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.printf("%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(t.output.Text(line)))
+	return t.printf("%8.3fs  %s: %s\n", at.Seconds(), by, harness.Printable(line))
 }
 
 // printf writes to the file; t.mu is held.

@@ -8,15 +8,16 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
 // ownFields lists, by type, the evidence fields that need no redaction. They hold firedrill's own observations or the user's
-// input, not the output of programs that can read the cluster's keys. All other strings are redacted, so a new field is safe by
+// input, not the output of programs, which may have a secret or the cluster's keys. All other strings are redacted, so a new field is safe by
 // default. etcd's exit messages are redacted even in these fields.
 var ownFields = map[string]string{
 	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Inputs Batch TrafficPrefix Cluster
 		NodesEtcdVersion VersionedCalls Checks Faults Settings Exits IgnoredPlaces SupervisorCalls Gone Power Starts Backups Fetches
-		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter RunbookFile Victims
+		Survivors Listed Before After DisksBegan DisksAfter KeptBegan KeptAfter CopiesBegan CopiesAfter Victims
 		Replacement Complication Schedule Site Unimitated FilledDisks FullDisks Hashes LeasesBefore LeasesAfter Watcher Caches Login Trials
 		MemberWatches PortsBefore PortsAfter BackupAfter CertificatesStruck CertificatesAfter FlawedCertificates Peerings Components
 		ComponentHosts Disabled Machine BackupHosts Assumptions`,
@@ -42,6 +43,8 @@ var ownFields = map[string]string{
 	"PagePart":          "Host Place Reason",
 	"ProcedureRecord":   "Announced Skipped OtherLoad",
 	"Rejection":         "Host",
+	"RunbookFile":       "Path InProject HereDocuments",
+	"RunbookSource":     "Name",
 	"RunbookNote":       "Hosts Place",
 	"StepCall":          "Host Place",
 	"StepEffect":        "Host Name Before After",
@@ -49,41 +52,68 @@ var ownFields = map[string]string{
 	"StepRecord":        "Host By Place",
 }
 
+// generatedFields name what a drill has generated, unless it runs on a user's snapshot.
+var generatedFields = strings.Fields(`Evidence.DatasetBefore DisturbedPod.Pod DisturbedPod.Workload InformerRecord.Differing UnreadyWorkload.Workload`)
+
 // ownEvents are the kinds of event that need no redaction, for the same reason.
 var ownEvents = []harness.EventKind{harness.HostLine, harness.FaultEvent, harness.ServiceEvent, harness.TrialEvent, harness.KubernetesEvent}
 
-// Withhold returns a copy of the finished evidence without a user's data. Only that copy may be stored. Some results can only be
+// Withhold returns a copy of the finished evidence without secrets and a user's data. Only that copy may be stored. Some results can only be
 // determined from unredacted output. So the caller passes in those of stored.Decide, and the copy has them instead of the traces.
 func (r *Recorder) Withhold(decided harness.Evidence) harness.Evidence {
-	r.learnOwnWords()
+	r.LearnOwnWords()
 	ev := r.Evidence()
-	ev.OutputWithheld = true
 	ev.Limitations = decided.Limitations
 	ev.Runbook.Lacks = decided.Runbook.Lacks
 	ev.RunbookTrace = nil
 	ev.BackupJob = editedCopy(decided.BackupJob, func(job *harness.BackupJobRecord) {
-		job.Trace = nil
+		job.Trace = editedCopy(job.Trace, func(t *harness.JobTrace) { *t = harness.JobTrace{Line: harness.TracedCommand{Failed: t.Line.Failed}} })
 		job.TraceAfter = nil
 	})
+	r.learnNamesInFailure(ev)
 	withholdIn(r.Output, &ev)
+	ev.OutputWithheld = r.Output.IsStrict() || r.Output.HasWithheld()
 	return ev
 }
 
-// learnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.
-func (r *Recorder) learnOwnWords() {
+// placeInError matches the container that an error of Docker or crictl names, and the functions that etcd's tools name.
+var placeInError = lazyregexp.New(`\b[Cc]ontainer ([0-9a-f]{64}|[0-9a-f]{12,13})\b|"stacktrace":"go\.etcd\.io[^"]*`)
+
+// learnNamesInFailure makes the filter allow the servers that a recovery did not reach, and the place at which it failed.
+func (r *Recorder) learnNamesInFailure(ev harness.Evidence) {
+	for _, l := range ev.Runbook.Lacks {
+		if l.Kind == harness.LacksNetwork {
+			r.Output.LearnFact(l.Name)
+		}
+	}
+	for _, found := range placeInError.FindAllString(ev.Procedure.Failed, -1) {
+		r.Output.LearnFact(strings.NewReplacer(`\n`, " ", `\t`, " ").Replace(found))
+	}
+}
+
+// LearnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.
+func (r *Recorder) LearnOwnWords() {
 	if r.Output == nil {
 		return
 	}
 
 	learn := func(text string) string {
-		r.Output.Learn(text)
+		r.Output.Learn(r.Passwords.Known(text))
+		return text
+	}
+	learnFact := func(text string) string {
+		r.Output.LearnFact(text)
 		return text
 	}
 	ev := r.Evidence()
 	r.addExitsOf(ev)
+	maskSettings(&ev)
 	editStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer stringEdit) stringEdit {
-		if isOwnField(field) {
+		switch {
+		case isOwnField(field):
 			return learn
+		case slices.Contains(generatedFields, field):
+			return learnFact
 		}
 		return outer
 	})
@@ -94,15 +124,16 @@ func (r *Recorder) learnOwnWords() {
 	for _, view := range slices.Concat(ev.Before, ev.After) {
 		for _, member := range view.Members {
 			r.Output.Learn(strconv.FormatUint(member.ID, 16))
+			r.Output.LearnFact(strconv.FormatUint(member.ID, 10))
 		}
 	}
 }
 
-// WithholdExit registers etcd's exit message with the filter, so that any user data in it is redacted from now on.
+// WithholdExit registers etcd's exit message with the filter, so that any secret or user data in it is redacted from now on.
 func (r *Recorder) WithholdExit(exit *harness.EtcdExit) {
 	if exit != nil && r.Output != nil {
 		r.Output.AddExit(exit.Words)
-		r.Output.AddExit(r.Passwords.Text(exit.Words)) // passwords are masked first
+		r.Output.AddExit(r.Passwords.Command(exit.Words)) // passwords are masked first
 	}
 }
 

@@ -14,8 +14,15 @@ import (
 )
 
 // withheld returns evidence as a drill with a user's data stores it.
-func withheld(ev harness.Evidence) *harness.Evidence {
-	r := &Recorder{evidence: ev, Output: withhold.New()}
+func withheld(ev harness.Evidence) *harness.Evidence { return filtered(ev, withhold.New()) }
+
+// filtered returns evidence as a drill with this filter stores it.
+func filtered(ev harness.Evidence, filter *withhold.Filter) *harness.Evidence {
+	r := &Recorder{evidence: ev, Output: filter}
+	filter.LearnHosts(ev.Hosts...)
+	for _, source := range ev.RunbookFile.Sources {
+		filter.Learn(source.Text)
+	}
 	return new(r.Withhold(stored.Decide(&ev)))
 }
 

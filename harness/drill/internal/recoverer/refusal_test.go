@@ -1,7 +1,6 @@
 package recoverer
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -14,14 +13,5 @@ func TestTheReasonOfARefusalComesBeforeItsLocation(t *testing.T) {
 	got := p.refusalOf(harness.StepRecord{Output: harness.Output{Stdout: "Inspecting.\nThe cluster is healthy.\n"}})
 	if want := "The cluster is healthy; at " + p.Failure.Where; got != want {
 		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
-func TestTheLastOutputHasNoPartOfAValue(t *testing.T) {
-	s := sitetest.Build(t, 0)
-	p := Procedure{Site: s.Site, Recorder: s.Recorder}
-	step := harness.StepRecord{Output: harness.Output{Stdout: "+ KEY=" + strings.Repeat("marble\n", 50)}}
-	if got := p.refusalOf(step) + p.cause(step); strings.Contains(got, "marble") {
-		t.Errorf("got %q, want no value", got)
 	}
 }

@@ -20,6 +20,7 @@ import (
 // A host name without a number, such as "backup", also begins the names of buckets and of other servers. So it excuses a failure
 // whose error has the name.
 func (s *Site) AssumeName(name, host string) {
+	s.Recorder.Output.LearnFact(name)
 	shown := s.Recorder.Output.Text(strings.ToLower(name))
 	s.Recorder.AddAssumption("%s resolves to %s", shown, host)
 	if label, _, hasDomain := strings.Cut(name, "."); hasDomain && !strings.ContainsAny(label, "0123456789") {
@@ -82,6 +83,7 @@ func (s *Site) addName(ctx context.Context, h harness.Host, path, name string) b
 		if owner, _ := s.Certificates.Issued.Load(file.Leaf.SerialNumber.String()); owner != h.Name() {
 			return hasName
 		}
+		s.Recorder.Output.LearnFact(name)
 		s.Recorder.AddAssumption("etcd's certificates are valid for %s", s.Recorder.Output.Text(strings.ToLower(name)))
 		if hasName { // perhaps from an earlier drill on these hosts
 			return true

@@ -8,7 +8,7 @@ import (
 )
 
 // Note explains the placeholders in a text.
-const Note = "text that may contain snapshot data is hidden; pass --show-output to see it"
+const Note = "text that may contain a secret or snapshot data is hidden; pass --show-output to see it"
 
 // Error applies filter, a method of Filter, to the message of err. The hint is left unchanged, and errors.Is and errors.As
 // still find the causes.
@@ -22,12 +22,18 @@ func Error(err error, filter func(string) string) error {
 		problem += "\n" + joined
 	}
 	filtered := filter(problem)
+	if !strings.Contains(filtered, placeholderStart) || strings.Contains(problem, Note) {
+		return withText(err, problem, filtered, advice)
+	}
+	return withText(err, problem, strings.TrimSpace(filtered)+" ("+Note+")", advice)
+}
+
+// withText returns err with another text for its problem.
+func withText(err error, problem, filtered, advice string) error {
 	if filtered == problem {
 		return err
 	}
-
-	shown := errors.New(strings.TrimSpace(filtered) + " (" + Note + ")")
-	return &filteredError{text: hint.Default(shown, advice).Error(), cause: err}
+	return &filteredError{text: hint.Default(errors.New(filtered), advice).Error(), cause: err}
 }
 
 type filteredError struct {

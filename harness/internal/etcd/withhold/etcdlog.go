@@ -19,7 +19,14 @@ var logDuration = lazyregexp.New(`^\d{1,3}(\.\d+)?[nµm]?s$`)
 // "request" does in the warning "apply request took too long".
 var constantFields = []string{`"level":`, `"ts":`, `"logger":`, `"caller":`, `"msg":`, `"stacktrace":`}
 
-// EtcdLog is like Text, for etcd's log. A JSON entry stays valid JSON, and keeps its message and field names.
+// ownLine matches a line that etcd itself has logged: an entry in JSON, in zap's console format or in the two formats of etcd 3.4,
+// or a line of Go's stack dump. The log also has the output of etcd's start script.
+var ownLine = lazyregexp.New(`^(?:\{"level":"\w+","ts":|[\dT:.+Z-]{20,}\t(?:debug|info|warn|error|panic|fatal)\t\S+\s|` +
+	`[\d-]{10} [\d:.]{15} [A-Z] \| |raft\d{4}/\d\d/|` +
+	`panic: |fatal error: |\[signal SIG|goroutine \d+ |created by \S+\.|\t\S+\.(?:go|s):\d|[\w./%-]+\.\S+\([^=]*\)\s*$)`)
+
+// EtcdLog is like Text, for etcd's log. A JSON entry stays valid JSON, and keeps its message and field names. Without a user's
+// data, etcd's own lines stay as they are, unless they quote its environment or its arguments.
 func (f *Filter) EtcdLog(log string) string {
 	if f == nil {
 		return log
@@ -27,13 +34,32 @@ func (f *Filter) EtcdLog(log string) string {
 
 	var out strings.Builder
 	for line := range strings.Lines(log) {
-		if strings.HasPrefix(line, `{"level":`) && json.Valid([]byte(line)) {
+		switch quotesInput := strings.Contains(line, "environment variable") || strings.Contains(line, `"args":`); {
+		case f.strict == nil && !quotesInput && ownLine.MatchString(line):
+			f.learnFromEntry(line)
+			out.WriteString(line)
+		case strings.HasPrefix(line, `{"level":`) && json.Valid([]byte(line)):
 			out.WriteString(jsonString.ReplaceAllStringFunc(line, f.logField))
-		} else {
+		default:
 			out.WriteString(f.Text(line))
 		}
 	}
 	return out.String()
+}
+
+// learnFromEntry learns what etcd's tools and the results may repeat: the IDs of members and clusters, and etcd's last words.
+func (f *Filter) learnFromEntry(line string) {
+	for _, start := range []string{`{"level":"fatal"`, `{"level":"panic"`, "panic: "} {
+		if strings.HasPrefix(line, start) {
+			f.LearnFact(line)
+		}
+	}
+	for _, rest := range strings.Split(line, `-id":"`)[1:] {
+		hex, _, _ := strings.Cut(rest, `"`)
+		if id, err := strconv.ParseUint(hex, 16, 64); err == nil {
+			f.LearnFact(hex + " " + strconv.FormatUint(id, 10))
+		}
+	}
 }
 
 // logField filters a match of jsonString.

@@ -29,15 +29,6 @@ var usual = sync.OnceValue(func() map[string]bool {
 	return words
 })
 
-// IsUsual reports whether a word is one of the usual words of messages.
-func IsUsual(word string) bool { return usual()[normalized(word)] }
-
-// HasSystemError reports whether a text has the error of a system call.
-func HasSystemError(text string) bool {
-	text = strings.ToLower(text)
-	return slices.ContainsFunc(systemErrors(), func(message string) bool { return strings.Contains(text, message) })
-}
-
 // systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
 var systemErrors = sync.OnceValue(func() (texts []string) {
 	const last = 132 // ERFKILL of Linux
@@ -59,18 +50,6 @@ func (l *List) Add(texts ...string) {
 			l.added[normalized(word)] = true
 		}
 	}
-}
-
-// WasAdded reports whether Add has got a word.
-func (l *List) WasAdded(word string) bool {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.added[normalized(word)]
-}
-
-// Has reports whether ReplaceOthers keeps all of a text.
-func (l *List) Has(text string) bool {
-	return l.ReplaceOthers(text, func(string) string { return "" }) == text
 }
 
 // ReplaceOthers returns a text with a placeholder for each run of unknown words.

@@ -63,12 +63,3 @@ func TestTheUsersLinesInTheBackupJobStaySuspect(t *testing.T) {
 	}
 }
 
-// A computed source could be any file, so each NAME=VALUE in a drill's output would be masked.
-func TestTheBackupJobHidesNoOutput(t *testing.T) {
-	var masker password.Masker
-	masker.LearnFile("backup.sh", WithoutJobSources(backupScriptOfToday(t)))
-	const output = "holder=worker-1\nUsing SNAPSHOT=/b/1.db\nquokka\n"
-	if got := masker.Output(output); got != output {
-		t.Errorf("got %q, want it unchanged", got)
-	}
-}

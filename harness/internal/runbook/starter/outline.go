@@ -5,7 +5,6 @@ import (
 	"path"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -72,13 +71,4 @@ func FactsFileOf(name, script string) string {
 		return ""
 	}
 	return path.Join(path.Dir(name), factsFile)
-}
-
-// WithoutJobSources removes the commands with which the unedited backup job sources its settings. Their names are computed, so
-// they would count as any file.
-func WithoutJobSources(text string) string {
-	if stampOf(text).name != layout.StarterJobTemplate || !isUnedited(text) {
-		return text
-	}
-	return strings.NewReplacer(`source "$file"`, ":", `source "$1"`, ":").Replace(text)
 }

@@ -15,6 +15,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
@@ -26,7 +27,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -179,7 +180,7 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		if cmd.ProcessState.Success() {
 			return cmp.Or(l.outer.err, io.EOF)
 		}
-		printed := new(password.Masker).Text(stderr.Tail) // age quotes a key that it got instead of a path
+		printed := withoutSecrets(stderr.Tail)
 		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(printed), 300))
 		return hint.Add(cmp.Or(context.Cause(ctx), err),
 			"run the command manually with the backup as its standard input: the key may be wrong, or the backup damaged")
@@ -197,4 +198,11 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		id.Problem = cmp.Or(err, id.Problem)
 	}
 	return id
+}
+
+// withoutSecrets filters the errors of --decrypt-command, because age quotes a key that it got instead of a path.
+func withoutSecrets(printed string) string {
+	filter := withhold.ForSecrets(time.Now())
+	filter.LearnNames(printed)
+	return filter.Text(printed)
 }

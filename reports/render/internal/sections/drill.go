@@ -73,6 +73,8 @@ func Drill(o Outcome, id string, out Output) Result {
 	if out == HTML {
 		add(c.backupsTable(), c.fetchesTable())
 	}
+	// Only the evidence may have placeholders, and then a screen has no room for the advice.
+	r.OutputWithheld = r.OutputWithheld && (out != Screen || strings.Contains(fmt.Sprint(result), "[withheld-"))
 	add(evidenceOf(r, out))
 	return result
 }
@@ -127,7 +129,7 @@ func evidenceOf(r reports.Report, out Output) Section {
 	}
 	s := Section{Verbatim: []Fact{{"hosts", strings.Join(hosts, "; ")}, {"evidence", r.Directory}, {"picture", r.Picture}}}
 	if r.OutputWithheld {
-		s.Verbatim = append(s.Verbatim, Fact{"withheld", "output that may contain data from your snapshot; pass --show-output to keep it"})
+		s.Verbatim = append(s.Verbatim, Fact{"withheld", "text that may be a secret or data from your snapshot; pass --show-output to see it"})
 	}
 	if out > Text || r.Verdict != harness.Held {
 		s.Verbatim = append(s.Verbatim, Fact{"run again", r.Rerun})

@@ -66,7 +66,7 @@ type inspectedContainer struct {
 	}
 }
 
-// failingHealthChecks describes the containers whose last health check failed. withhold removes the user's data from its output.
+// failingHealthChecks describes the containers whose last health check failed. withhold filters the commands and their output.
 func failingHealthChecks(inspected string, withhold func(string) string) (failures []string) {
 	var containers []inspectedContainer
 	_ = json.Unmarshal([]byte(inspected), &containers) // the text is empty if no container runs
@@ -79,7 +79,7 @@ func failingHealthChecks(inspected string, withhold func(string) string) (failur
 
 		var masker password.Masker
 		masker.LearnVariables(c.Config.Env)
-		command := strings.Join(masker.Args(test[1:]), " ")
+		command := withhold(strings.Join(masker.Args(test[1:]), " "))
 		last := log[len(log)-1]
 		failure := fmt.Sprintf("the health check %q of the container %s fails with status %d", command, strings.TrimPrefix(c.Name, "/"), last.ExitCode)
 		if printed := words.LastLine(masker.Output(last.Output)); printed != "" {

@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -99,8 +98,7 @@ func (p *Provider) Journal(ctx context.Context, host string, lines int) string {
 		return p.nodes.Journal(ctx, h, lines)
 	}
 	out, _ := h.Run(ctx, command)
-	log := password.Log{Masker: &p.site.Recorder.Passwords} // the last lines do not show whether they are a part of a value
-	all := strings.Split(strings.TrimSpace(log.Add([]byte(out.Stdout))+log.End()), "\n")
+	all := strings.Split(strings.TrimSpace(p.site.Recorder.Passwords.Known(out.Stdout)), "\n")
 	return strings.Join(all[max(0, len(all)-lines):], "\n")
 }
 

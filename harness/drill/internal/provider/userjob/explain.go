@@ -22,7 +22,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 	}
 	r := a.results[slices.IndexFunc(a.results, func(r result) bool { return r.host == f.Host })]
 	r.line.locate(f)
-	printed, err := h.printedBy(ctx, r, a.started, &j.site.Recorder.Passwords)
+	printed, err := h.printedBy(ctx, r, a.started)
 	if err != nil {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 )
 
@@ -15,7 +14,7 @@ import (
 var logFile = lazyregexp.New(`[\s="'>-](/[\w./-]+\.log)\b`)
 
 // printedBy returns a run's output. If it printed nothing, that is the end of the logs that its commands name.
-func (h jobHost) printedBy(ctx context.Context, r result, started time.Time, masker *password.Masker) (output string, err error) {
+func (h jobHost) printedBy(ctx context.Context, r result, started time.Time) (output string, err error) {
 	logs := slices.Clone(h.job.Logs)
 	for _, script := range h.job.Scripts {
 		for _, m := range logFile.FindAllStringSubmatch(string(script.Content), -1) {
@@ -32,7 +31,6 @@ for log; do find "$log"* -maxdepth 0 -type f -newermt "@$since" \( -name '*.log'
 		slices.Sort(logs)
 		since := strconv.FormatInt(started.Unix()-1, 10) // the time of a file is coarse
 		output, _, err = h.sh(ctx, printLogs, append([]string{since}, slices.Compact(logs)...)...)
-		output = masker.ClippedOutput(output)
 	}
 	return output, err
 }

@@ -8,10 +8,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
@@ -50,7 +52,7 @@ func (s session) records() map[string]string {
 	s.Helper()
 	recorder := s.site.Recorder
 	recorder.Finish(nil, harness.MachineRecord{}, nil)
-	evidence, err := json.Marshal(recorder.Evidence())
+	evidence, err := json.Marshal(recorder.Withhold(recorder.Evidence()))
 	if err != nil {
 		s.Fatal(err)
 	}
@@ -68,10 +70,7 @@ func (s session) records() map[string]string {
 }
 
 func TestPasswordsAreNotRecorded(t *testing.T) {
-	for name, c := range map[string]struct {
-		run  func(session)
-		late bool // the progress has shown the password before it could be recognised
-	}{
+	for name, c := range map[string]struct{ run func(session) }{
 		"a command of ssh that is repeated in its output": {run: func(s session) {
 			s.step(realstep.SSH, `sudo sh -c 'etcdctl --user root:sesame get k'`, realstep.Result{Stderr: "sesame is wrong"})
 		}},
@@ -115,21 +114,20 @@ func TestPasswordsAreNotRecorded(t *testing.T) {
 		"a typed webhook": {run: func(s session) {
 			s.step(realstep.Typed, "curl https://hooks.example/sesa7Xk2Lp9Vd4mZr8T", realstep.Result{Stderr: "no hook sesa7Xk2Lp9Vd4mZr8T"})
 		}},
-		"a variable that a team uses later": {late: true, run: func(s session) {
+		"a variable that a team uses later": {run: func(s session) {
 			s.step(realstep.Typed, "X=sesame", realstep.Result{})
 			s.step(realstep.Typed, "etcdctl --user root:$X get k", realstep.Result{})
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := session{T: t, site: sitetest.Build(t, 0)}
+			s.site.Recorder.Output = withhold.ForSecrets(time.Now())
+			s.site.Recorder.Mark(harness.Booted)
 			s.recovery = New(&recoverer.Procedure{Site: s.site.Site, Recorder: s.site.Recorder})
 			c.run(s)
 			records := s.records()
-			if !strings.Contains(records["transcript.txt"]+records["the evidence"], "***") {
+			if all := records["transcript.txt"] + records["the evidence"]; !strings.Contains(all, "***") && !strings.Contains(all, "[withheld-") {
 				t.Errorf("got no mask, want one in: %s", records["transcript.txt"])
-			}
-			if c.late {
-				delete(records, "the progress")
 			}
 			for where, text := range records {
 				if strings.Contains(text, "sesa") {

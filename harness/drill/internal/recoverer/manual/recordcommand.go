@@ -113,14 +113,14 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 	step.DataVanished = a.site.Disks.Vanished(ctx, host)
 	step.Input, step.InputDropped = fed.kept()
 	step.Input = a.recovery.redact(step.Input)
-	if typed := command.Typed(c); result.Expanded != strings.TrimSpace(typed) && !a.recorder.Passwords.TemplateHasSecret(typed) {
+	if result.Expanded != strings.TrimSpace(command.Typed(c)) {
 		step.Expanded = a.recovery.redact(result.Expanded)
 	}
 	stdout, dropped := out.Kept()
 	stderr, more := errOut.Kept()
 	step.Output = harness.Output{Stdout: string(stdout), Stderr: string(stderr), Dropped: dropped + more + result.Dropped, ExitCode: code, Duration: step.Took}
 	if err != nil {
-		step.Error = a.recorder.Passwords.Text(a.recovery.redact(err.Error())) // an observer shows it
+		step.Error = a.recorder.Passwords.Command(a.recovery.redact(err.Error())) // an observer shows it
 		step.ExitUnknown = errors.Is(err, realstep.ErrExitUnknown)
 	}
 	step.Tolerated = result.Tolerated
@@ -176,12 +176,8 @@ func (a HostAPI) shown(c bastion.Call) bastion.Call {
 	}
 	passwords := &a.recorder.Passwords
 	if step, ok := realstep.Of(c); ok {
-		if step.Kind == realstep.Typed {
-			step.Command = passwords.Typed(step.Command)
-		} else {
-			step.Command = passwords.Command(step.Command)
-		}
-		step.Title = passwords.Text(step.Title)
+		step.Command = passwords.Command(step.Command)
+		step.Title = passwords.Command(step.Title)
 		return step.Call(c.By)
 	}
 	c.Args = passwords.Args(c.Args)

@@ -94,12 +94,28 @@ type Observer interface {
 
 // Begin starts recording commands. name stands for callers who give none.
 func (r *Recovery) Begin(name string) {
+	r.learnFacts()
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.working = true
 	r.name = name
 	r.number = len(r.procedure.Steps)
 	r.taken = map[string]bool{}
+}
+
+// learnFacts makes the filter allow the names, addresses and paths that a recovery works with.
+func (r *Recovery) learnFacts() {
+	r.recorder.LearnOwnWords()
+	output := r.recorder.Output
+	output.Learn(r.site.Hosts.Token(), r.site.Backups.Store.Location())
+	for _, name := range r.site.Hosts.EverKnown() {
+		output.LearnHosts(name)
+		output.Learn(r.site.Hosts.URLs(name))
+	}
+	for _, backup := range r.site.Backups.List() {
+		output.Learn(backup.Name)
+	}
 }
 
 // End stops recording, marks the phases that the recovery reached, and releases the spare hosts on which etcd was never

@@ -43,19 +43,7 @@ func NewRunbook(ctx context.Context, p *recoverer.Procedure) recoverer.Hooks {
 
 // Printer returns a writer for the output of a runbook on a host, or on the workstation if host is "". The timeline gets its
 // lines, and keep gets all of it.
-type Printer func(host string, keep *relay.Clip) Output
-
-// Output takes what a runbook prints.
-type Output interface {
-	io.Writer
-	Echo
-}
-
-// Echo is the state of an Output's masking: see password.Stream.
-type Echo interface {
-	NextCommand()
-	Part(text string) string
-}
+type Printer func(host string, keep *relay.Clip) io.Writer
 
 // RunbookHooks returns the recovery by a runbook that does not run on this machine. run runs it once. Its error wraps
 // context.Canceled if it ended the runbook because the drill refused a step.
@@ -109,7 +97,6 @@ func (r *runbook) execute(ctx context.Context, path string) (harness.Output, err
 // program runs the program once.
 func (r *runbook) program(ctx context.Context, path string) (out harness.Output, err error) {
 	by := filepath.Base(path)
-	r.recorder.LearnRunbook(path, nil)
 	server, err := bastion.Listen(r.recovery.Desk().Dir())
 	if err != nil {
 		return out, err
@@ -120,6 +107,7 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 		r.known = r.recovery.facts(ctx, r.recovery.Desk(), "", by)
 	}
 	r.known.Bastion = server.Path()
+	r.recorder.Output.Learn(r.recovery.Desk().Dir(), r.known.Bastion)
 	served := make(chan error, 1)
 	go func() {
 		defer cut() // stop the runbook once it can no longer reach the hosts

@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/relay"
 )
 
@@ -32,7 +31,7 @@ type outputLog struct {
 	over    bool // output of what the program left running is dropped
 }
 
-// untilOver is an Output that discards what is printed after the program has exited.
+// untilOver is a writer that discards what is printed after the program has exited.
 type untilOver struct{ to *lineStream }
 
 func (u untilOver) Write(p []byte) (int, error) {
@@ -44,24 +43,10 @@ func (u untilOver) Write(p []byte) (int, error) {
 	return u.to.redacted.Write(p)
 }
 
-func (u untilOver) NextCommand() {
-	u.to.of.mu.Lock()
-	defer u.to.of.mu.Unlock()
-	if len(u.to.part) == 0 { // otherwise the rest of a value may not have been masked yet
-		u.to.masked.NextCommand()
-	}
-}
-
-func (u untilOver) Part(text string) string {
-	u.to.of.mu.Lock()
-	defer u.to.of.mu.Unlock()
-	return u.to.masked.Part(text)
-}
-
-func (l *outputLog) stream(host string, keep *relay.Clip) Output {
+func (l *outputLog) stream(host string, keep *relay.Clip) io.Writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	s := &lineStream{of: l, host: host, keep: keep, masked: password.Stream{Masker: &l.recovery.recorder.Passwords}}
+	s := &lineStream{of: l, host: host, keep: keep}
 	l.streams = append(l.streams, s)
 	s.redacted = l.recovery.site.Backups.Store.Secrets.Writer(s)
 	return untilOver{s}
@@ -73,7 +58,6 @@ type lineStream struct {
 	host string // on which the program runs; "": the operator's machine
 	// redacted wraps this stream, and removes secrets before anything is truncated or stored.
 	redacted io.WriteCloser
-	masked   password.Stream
 	keep     *relay.Clip
 	part     []byte // the current incomplete line
 	cut      bool   // part was truncated
@@ -81,7 +65,7 @@ type lineStream struct {
 
 func (s *lineStream) Write(p []byte) (int, error) {
 	n, err := s.keep.Write(p)
-	for len(p) > 0 {
+	for len(p) > 0 && s.of.told <= maxLines {
 		line, rest, ended := bytes.Cut(p, []byte{'\n'})
 		room := max(0, min(maxHeld-len(s.part), len(line)))
 		s.part = append(s.part, line[:room]...)
@@ -95,7 +79,8 @@ func (s *lineStream) Write(p []byte) (int, error) {
 }
 
 func (s *lineStream) tell() {
-	masked := s.masked.Line(string(s.part))
+	recorder := s.of.recovery.recorder
+	masked := recorder.Output.Text(recorder.Passwords.Output(string(s.part)))
 	text := strings.ToValidUTF8(masked[:min(len(masked), maxLine)], "\uFFFD")
 	if s.cut || len(masked) > maxLine {
 		text += "…"

@@ -188,7 +188,7 @@ func (g *GameDay) StepBegins(c bastion.Call, r harness.StepRecord) {
 	}
 	g.state.mu.Lock()
 	defer g.state.mu.Unlock()
-	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: words.Clip(r.Command, maxText), Running: true})
+	g.state.steps = append(g.state.steps, gameday.Step{Number: r.Number, At: r.At, By: r.By, Host: r.Host, Command: words.Clip(g.recorder.Output.Text(r.Command), maxText), Running: true})
 	if extra := len(g.state.steps) - stepsShown; extra > 0 {
 		g.state.steps = slices.Delete(g.state.steps, 0, extra)
 	}
@@ -208,7 +208,7 @@ func (g *GameDay) StepEnds(c bastion.Call, r harness.StepRecord, printed int64) 
 	s := &g.state.steps[i]
 	s.Running = false
 	s.ExitCode = r.Output.ExitCode
-	s.Error = words.Clip(r.Error, maxText)
+	s.Error = words.Clip(g.recorder.Output.Text(r.Error), maxText)
 	g.state.change()
 }
 

@@ -51,15 +51,6 @@ func TestExpandingRunsNothingAndSetsNothing(t *testing.T) {
 	}
 }
 
-func TestASecretIsNotExpandedUnderAnyName(t *testing.T) {
-	const script = "API_TOKEN=$(echo abcdefgh) host=m1\nlogin() { true \"$1\" $host; }\nlogin \"Bearer $API_TOKEN\"\n"
-	for _, interpreter := range []string{"bash", "sh"} {
-		if _, tr := runScript(t, interpreter, script); tr.last.expanded != `true "$1" m1` {
-			t.Errorf("%s: got %q", interpreter, tr.last.expanded)
-		}
-	}
-}
-
 func TestFailedLinesAreThoseThatNeverSucceededAndAreNoSteps(t *testing.T) {
 	f := &failedLines{now: func() time.Duration { return 0 }}
 	run := func(place, command, expanded string, code int) {

@@ -108,8 +108,6 @@ func (d *remoteScripts) blame(f *recoverer.Failure, hung bool) {
 // traceRemote answers the call of a realstep.Script on a host. It returns when the script has ended, or must end.
 func (r *runner) traceRemote(host string, s harness.Streams) {
 	t := &trace{out: io.Discard, reply: s.Out, host: host, seen: &sightings{now: r.procedure.Recorder.Now}, rounds: map[string]int{}}
-	t.sourced = &r.sourced
-	t.secrets.passwords = &r.procedure.Recorder.Passwords
 	events := &eventReader{lines: bufio.NewReaderSize(s.In, maxEvent), trace: t}
 	t.begin = func(step realstep.Step) func(*realstep.Result) {
 		step.Key = "" // a runbook may call it on one host after another

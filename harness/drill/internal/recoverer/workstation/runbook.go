@@ -36,7 +36,6 @@ type runner struct {
 	network     networkMeter
 	handovers   []handover    // the backups that handOverBackups has yet to copy
 	programs    sync.Map      // caches the results of hasProgram
-	sourced     sync.Map      // has the names of the sourced files as keys
 	standIns    []layout.File // replacements for the project's TLS files
 	listening   []string      // the machines' TCP ports before the fault
 
@@ -115,7 +114,6 @@ func (r *runner) prepare(ctx context.Context) error {
 
 	rb := r.runbook
 	r.procedure.Recorder.SetRunbookFile(rb.File)
-	r.procedure.Recorder.LearnRunbook(filepath.Join(rb.Files.Dir, rb.Name), rb.Options.Args)
 	for _, name := range rb.GuessedNames {
 		r.workstation.site.AssumeName(name, r.workstation.layout.HostReachedBy(name))
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -127,7 +126,6 @@ func faultOfRunbook(t *testing.T, files map[string]string) fault {
 	ev.RunbookFile.Sources = []harness.RunbookSource{{Name: "s.sh", Text: files["s.sh"]}, {Name: "lib.sh", Text: files["lib.sh"]}}
 	var failed recorded
 	tr := &trace{out: io.Discard, host: "m1", seen: newSightings(), rounds: map[string]int{}}
-	tr.secrets.passwords = &password.Masker{}
 	tr.begin = func(s realstep.Step) func(*realstep.Result) {
 		n := len(ev.Steps)
 		ev.Steps = append(ev.Steps, harness.StepRecord{Number: n + 1, Kind: harness.StepCommand, By: "s.sh", Host: "m1", Place: placeOf(s.Place), Command: s.Command})

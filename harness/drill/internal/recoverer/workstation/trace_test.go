@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
@@ -53,7 +52,6 @@ func runScript(t *testing.T, interpreter, script string) (steps []string, tr *tr
 			steps = append(steps, step)
 		}
 	}}
-	tr.secrets.passwords = &password.Masker{}
 	code := run(map[string]string{"bash": "env BASH_ENV=./trace.bash bash s.sh", "sh": "sh -c '. ./traced.sh' s.sh"}[interpreter], replies, tr)
 	tr.end(code, true)
 	if code != wantCode || strings.ReplaceAll(got.String(), "./traced.sh: ", "") != want.String() { // dash names the file that it reads

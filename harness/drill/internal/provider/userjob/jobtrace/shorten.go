@@ -28,7 +28,7 @@ func withoutRepeats(all []harness.TracedCommand) (kept []harness.TracedCommand) 
 }
 
 // dropLiterals removes here-documents, and the literal arguments and values of the commands that cannot be at fault. A job's files
-// may have secrets that masking would not recognize, such as the URL of a webhook.
+// may have secrets, and the evaluation does not need them.
 func dropLiterals(all []harness.TracedCommand) {
 	suspects := suspectsIn(all)
 	for i, c := range all {

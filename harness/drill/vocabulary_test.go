@@ -1,0 +1,57 @@
+package drill
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+)
+
+func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
+	dir := t.TempDir()
+	for name, text := range map[string]string{
+		"restore.sh": "#!/bin/bash\n. \"$(dirname \"$0\")/.env\"\n. \"$(dirname \"$0\")/lib.sh\"\netcdctl --user root:Wvj7FAc9QeWJ get zorbling\n",
+		"lib.sh":     "quibble() {\n  local room=dUStPKR0CsTy4Qwb8D\n}\n",
+		".env":       "SEAL=fortunately\nSPOOL=/srv/qspool/restores\n",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	path := filepath.Join(dir, "restore.sh")
+
+	t.Setenv("FROM_CI", "zdocJ2isAjIh")
+	cluster := &layout.Cluster{Members: []layout.Member{{Host: "m1", Hostname: "k8smaster2"}}}
+	rb, err := runbook.Load(path, cluster, runbook.Options{Env: []string{"FROM_CI", "CUSTOMER=marmalade", "NODE=k8smaster2"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	inContainers := plan{layout: cluster, runbook: rb}
+	local := plan{steps: []harness.Step{{Do: harness.Executable{Path: path}}}}
+
+	const fromFiles = "zorbling quibble /srv/qspool/restores Wvj7FAc9QeWJ fortunately dUStPKR0CsTy4Qwb8D Oq9wMxEhh2FD"
+	const filtered = "zorbling quibble /srv/qspool/restores *** [] [] []"
+	const fromOptions = " k8smaster2 zdocJ2isAjIh marmalade"
+	placeholder := regexp.MustCompile(`withheld-\w+`)
+	for name, c := range map[string]struct {
+		plan       plan
+		options    Options
+		text, want string
+	}{
+		"with a cluster":         {inContainers, Options{}, fromFiles + fromOptions, filtered + " k8smaster2 *** ***"},
+		"with ShowOutput":        {inContainers, Options{ShowOutput: true}, fromFiles + fromOptions, fromFiles + " k8smaster2 *** ***"},
+		"without a cluster":      {local, Options{}, fromFiles, filtered},
+		"a documented procedure": {plan{}, Options{}, fromFiles, fromFiles},
+	} {
+		var passwords password.Masker
+		filter := c.plan.prepareMasking(&passwords, c.options)
+		if got := placeholder.ReplaceAllString(filter.Text(passwords.Output(c.text)), ""); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,179 @@
+package withhold
+
+import (
+	"encoding/base64"
+	"encoding/hex"
+	"flag"
+	"math/rand/v2"
+	"net/url"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+var randomSecrets = flag.Int("secrets", 2000, "how many random secrets of each alphabet to print")
+
+const runbook = `#!/bin/bash
+set -euo pipefail
+dir=$(mktemp -d) && cd "${dir%/*}" || exit 1
+for host in "${HOSTS[@]}"; do ssh "$host" 'sudo systemctl stop etcd 2>&1 | sed "s/^/>> /"'; done
+etcdutl snapshot restore /srv/Quokka_2/latest.db --bump-revision 1000000000
+`
+
+func newDrillFilter() *Filter {
+	f := ForSecrets(time.Date(2027, 1, 8, 9, 0, 0, 0, time.UTC))
+	f.LearnHosts("m1", "m2", "m3", "db-1", "k8smaster1", "dc1etcd01.prod.example.net")
+	f.Learn(runbook, "http://db-1:2379 http://db-1:2380")
+	return f
+}
+
+var placeholders = regexp.MustCompile(`\[withheld-[0-9a-f]{6}\]`)
+
+func TestNoRandomSecretAppearsInWholeOrInHalf(t *testing.T) {
+	const (
+		lower  = "abcdefghijklmnopqrstuvwxyz"
+		digits = "0123456789"
+		alnum  = lower + "ABCDEFGHIJKLMNOPQRSTUVWXYZ" + digits
+	)
+	contexts := []string{
+		"@", "+ curl -u ops:@ https://db-1:2379/health", `{"name":"root","token":"@","host":"m1"}`, "PAGER=@", "--password=@",
+		"mv: cannot stat '/var/lib/etcd/@': No such file or directory", "https://db-1:2379/ping/@?retry=1", "\x1b[1;31m@\x1b[0m",
+		`"stdout": "failed\n@\nretrying"`, "m1=http://m1:2380,@,m2=http://m2:2380", "backup-@.db", "token@end", "@…",
+	}
+	encodings := []func(string) string{
+		func(s string) string { return s },
+		func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) },
+		func(s string) string { return hex.EncodeToString([]byte(s)) },
+		url.QueryEscape,
+	}
+
+	f := newDrillFilter()
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, alphabet := range []string{lower, digits, digits + "abcdef", alnum, alnum + "-_", alnum + "+/", alnum + "!@#$%^&*-_.", alnum + "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~"} {
+		for range *randomSecrets {
+			secret := make([]byte, 12+random.IntN(2)*random.IntN(40))
+			for i := range secret {
+				secret[i] = alphabet[random.IntN(len(alphabet))]
+			}
+			for _, encode := range encodings {
+				printed := encode(string(secret))
+				line := strings.Replace(contexts[random.IntN(len(contexts))], "@", printed, 1)
+				got := f.Text(line)
+				shown := placeholders.ReplaceAllString(got, " ")
+				if half := len(printed) / 2; strings.Contains(shown, printed[:half]) || strings.Contains(shown, printed[len(printed)-half:]) {
+					t.Errorf("got %q for %q, want neither half of %q", got, line, printed)
+				}
+			}
+		}
+	}
+}
+
+func TestMessagesAndFactsAreShown(t *testing.T) {
+	f := newDrillFilter()
+	for line := range strings.Lines(runbook + `ssh: connect to host k8smaster1 port 22: Connection refused
+root@dc1etcd01.prod.example.net: Permission denied (publickey,password).
+mv: cannot move '/var/lib/etcd' to '/var/lib/etcd.old-1799398800': Device or resource busy
+tar: /var/backups/etcd/snapshot-20270108T085959Z.tar.gz: Cannot open: No such file or directory
+m1=https://10.0.0.1:2380,m2=https://[fd00::2]:2380,m3=https://m3:2380,db-1=http://db-1:2380
+2027-01-08T09:00:01.123456Z	info	snapshot/v3_snapshot.go:305	restoring snapshot	{"path": "/srv/Quokka_2/latest.db"}
+{"level":"warn","error":"rpc error: code = DeadlineExceeded desc = context deadline exceeded","took":"1m30.000123s"}
+Job for etcd.service failed because the control process exited with error code.
+fatal: [db-1]: FAILED! => {"changed": true, "msg": "non-zero return code", "stderr_lines": ["failed\nretrying"], "rc": 1}
+ConnectionRefusedError: [Errno 111] Connection refused
+curl: (60) SSL certificate problem: unable to get local issuer certificate
+-rw-r--r-- 1 etcd etcd 2.1M Jan  8 09:00 latest.db
+/var/lib/etcd/.staging/20270108T085959Z-Kheb6KWcWl/member/wal/0000000000000002-00000000001e86d9.wal /tmp/tmp.Hu2rc2cdr0
++------------------+---------+--------+--------+
+TASK [Stop etcd] ***************************************
+` + "\x1b[0;31mERROR\x1b[0m: ‘/var/lib/etcd’ → IPv4, TLSv1.3, k8smast…\n") {
+		if got := f.Text(line); got != line {
+			t.Errorf("got %q, want %q", got, line)
+		}
+	}
+	if f.HasWithheld() {
+		t.Error("got HasWithheld, want false")
+	}
+}
+
+// marked matches the part of a text that a test expects a placeholder for.
+var marked = regexp.MustCompile(`«[^»]*»`)
+
+func expectWithheld(t *testing.T, filter func(string) string, texts ...string) {
+	t.Helper()
+	for _, text := range texts {
+		got := filter(strings.NewReplacer("«", "", "»", "").Replace(text))
+		if placeholders.ReplaceAllString(got, "«»") != marked.ReplaceAllString(text, "«»") {
+			t.Errorf("got %q, want %q", got, text)
+		}
+		if again := filter(got); again != got {
+			t.Errorf("got %q, want %q unchanged", again, got)
+		}
+	}
+}
+
+func TestOnlyTheUnknownPartOfAWordIsWithheld(t *testing.T) {
+	f := newDrillFilter()
+	expectWithheld(t, f.Text,
+		"cannot stat '/tmp/old.«Ab3dE9fGhi»/restore.db': No such file",
+		"https://ops:«s3cr3t!x@»k8smaster1:2379/health",
+		`{"token":"«aB#9%zz&Qq»","host":"m1"}`,
+		"card «1234-5678-9012-3456», pin «493817», since «1599398800»",
+		"«Zq7»-Password and «Password123»",
+	)
+	if a, b := f.Text("/tmp/Ab3dE9fGhi"), f.Text("--data-dir='/tmp/Ab3dE9fGhi/member'"); !strings.Contains(b, a) {
+		t.Errorf("got %q and %q, want the same placeholder", a, b)
+	}
+}
+
+func TestAFileGivesItsCodeAndPathsButNotItsValues(t *testing.T) {
+	f := newDrillFilter()
+	mask := func(code string) string { return strings.ReplaceAll(code, "PASSWORD=elaborate", "PASSWORD=***") }
+	f.LearnFile("SEAL=fortunately\nPIN=tiger\nSPOOL=/srv/qspool/restores\nHOOK=https://hooks.zorbchat.com/T0AAB7Q\nNAS_HOST=zorbnas01\n", mask)
+	f.LearnFile("db-1 store_key=literally\n", mask)
+	f.LearnFile("#!/bin/sh\nZONE=xyzzyplugh\nwombat() {\n  local room=dUStPKR0CsTy4Qwb8D tries=${QRETRIES:-5} PASSWORD=elaborate\n}\n", mask)
+	expectWithheld(t, f.Text,
+		"SEAL=«fortunately» «tiger» «literally» «elaborate» «xyzzyplugh»",
+		"/srv/qspool/restores/a.db zorbnas01 https://hooks.zorbchat.com/«T0AAB7Q»",
+		"wombat room=«dUStPKR0CsTy4Qwb8D» tries=${QRETRIES:-5}",
+	)
+}
+
+func TestEtcdsOwnLogStaysReadable(t *testing.T) {
+	f := newDrillFilter()
+	expectWithheld(t, f.EtcdLog,
+		`{"level":"info","ts":"2027-01-08T09:00:00Z","msg":"added member","added-peer-id":"8e9e05c52164694d","size":12345678}`,
+		"\tgo.etcd.io/raft/v3@v3.6.0/log.go:324 +0x1a5f3c",
+		`{"level":"warn","ts":"2027-01-08T09:00:00Z","msg":"unrecognized environment variable","environment-variable":"ETCD_KEY=«zJr4i0B3JrTA»"}`,
+		"+ export TOKEN=«zJr4i0B3JrTA»",
+	)
+	expectWithheld(t, f.Text, "Member 8e9e05c52164694d added, not «7e9e05c52164694d»")
+}
+
+// output has a log, a table and secrets.
+var output = strings.Repeat(`2027-01-05 10:00:00 etcd[812]: applied an entry of the log at index 123456 in term 7
+{"level":"info","ts":"2027-01-08T09:00:01.123456Z","caller":"snapshot/v3_snapshot.go:305","msg":"restoring snapshot","path":"/var/lib/etcd"}
++ curl -s -m 1 -H 'Authorization: Bearer zdocJ2isAjIhKtJ0RlgLKOmx' https://db-1:2379/health
+ssh: connect to host k8smaster1 port 22: Connection refused
+`, 200)
+
+func TestFilteringRetainsNothing(t *testing.T) {
+	f := newDrillFilter()
+	known := strings.Repeat("/var/lib/etcd", 100_000)
+	if got := testing.AllocsPerRun(1, func() { f.Text(known) }); got > 0 {
+		t.Errorf("got %v allocations for a long known text, want none", got)
+	}
+}
+
+// BenchmarkText should report at least 50 MB/s.
+func BenchmarkText(b *testing.B) {
+	f := newDrillFilter()
+	f.Text(output)
+	b.SetBytes(100 * int64(len(output)))
+	b.ReportAllocs()
+	for b.Loop() {
+		for range 100 {
+			f.Text(output)
+		}
+	}
+}
