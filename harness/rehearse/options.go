@@ -102,13 +102,14 @@ type plan struct {
 func newPlan(o Options) (plan, error) {
 	members := cmp.Or(o.Members, DefaultMembers)
 	if err := errors.Join(
-		secretpath.Check("age-identity", o.Unpacking.AgeIdentity),
 		secretpath.Check("token-file", o.TokenFile),
 		secretpath.Check("encryption-config", append([]string{o.EncryptionConfig}, o.MoreEncryptionConfigs...)...),
 	); err != nil {
 		return plan{}, fmt.Errorf("rehearse: %w", err)
 	}
 	switch {
+	case userdir.HasPrivateKey([]byte(o.Unpacking.AgeIdentity)): // the file itself is needed only once there is a backup
+		return plan{}, hint.Add(errors.New("rehearse: --age-identity got a private key instead of a path"), "save the key in a file, and pass its path")
 	case userdir.HasPrivateKey([]byte(o.Snapshot)), strings.Contains(o.Snapshot, "\n"): // any later error would quote it
 		return plan{}, hint.Add(errors.New("rehearse: got the content of a file instead of the snapshot's path"),
 			"pass a snapshot file, and the path of its key as --age-identity")

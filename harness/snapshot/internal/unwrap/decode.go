@@ -28,7 +28,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -139,8 +139,8 @@ func readKeys(path string) ([]age.Identity, error) {
 		return nil, nil
 	}
 	const advice = "pass the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'"
-	if userdir.HasPrivateKey([]byte(path)) {
-		return nil, hint.Add(errors.New("read the age identity file: got a private key instead of a path"), advice)
+	if err := secretpath.Check("age-identity", path); err != nil {
+		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
