@@ -42,7 +42,27 @@ const (
 	Premise FindingKind = "premise" // a precondition of the drill; if it is not met, the verdict is Inconclusive
 	Promise FindingKind = "promise" // a required check
 	Hazard  FindingKind = "hazard"  // a weakness that is only reported; --strict makes it required, unless it is accepted
+	Note    FindingKind = "note"    // a behaviour of etcd that no procedure can change; it never affects the verdict
 )
+
+// IsRisk reports whether findings of this kind are present or absent, rather than passed or failed.
+func (k FindingKind) IsRisk() bool { return k == Hazard || k == Note }
+
+// LeaseNote is the check that a drill reports as a Note if a scenario lists it among its hazards. Releases up to 38d1313f stored it
+// as a Hazard, and their plans accept it.
+const LeaseNote = "lease-terms-kept"
+
+// SplitNotes separates the notes from the other hazards of a scenario.
+func SplitNotes(checks []Check) (hazards, notes []Check) {
+	for _, c := range checks {
+		if c.Name() == LeaseNote {
+			notes = append(notes, c)
+		} else {
+			hazards = append(hazards, c)
+		}
+	}
+	return hazards, notes
+}
 
 // Check is a pure function from evidence to a result. It uses no network, file or clock. Its exported fields are its
 // parameters, which are stored with the evidence, so that it can be evaluated again.

@@ -7,6 +7,7 @@ type PlannedChecks struct {
 	Premises []string       `json:"premises"`
 	Promises []string       `json:"promises"`
 	Hazards  []string       `json:"hazards"`
+	Notes    []string       `json:"notes,omitempty"`
 	LeftOut  []LeftOutCheck `json:"left_out,omitempty"`
 }
 

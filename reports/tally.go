@@ -162,7 +162,7 @@ func (f *kubernetesFigures) tally() KubernetesTally {
 
 func (t *Tally) hazardsOf(r Report, unmet bool) {
 	for _, f := range r.Findings {
-		if f.Kind != harness.Hazard {
+		if !f.Kind.IsRisk() {
 			continue
 		}
 		h := t.hazards[f.Check]

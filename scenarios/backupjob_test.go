@@ -32,7 +32,7 @@ type jobDrill struct {
 	prints       string // a part of the job's output in the evidence
 }
 
-const strictOnDB3 = "--rate 40 --on db-3 --strict --accept-hazard lease-terms-kept --accept-hazard backups-spread"
+const strictOnDB3 = "--rate 40 --on db-3 --strict --accept-hazard backups-spread"
 
 var jobDrills = []jobDrill{
 	{name: "uploads a tar.gz", sample: true, disaster: "quorum-lost", verdict: harness.Held},

@@ -39,7 +39,7 @@ func heldWith(texts ...string) func(reports.Report) {
 // luckCases are drills that hold by luck or by the drill's short waits, and sound ones that resemble them.
 func luckCases() []drillCase {
 	const dir, unstopped = "../../../scenarios/testdata/luck/", "Hazard: nothing stopped etcd on m1"
-	const strictAlone = "--rate 40 --members 1 --on m1 --strict --accept-hazard lease-terms-kept"
+	const strictAlone = "--rate 40 --members 1 --on m1 --strict"
 	onReal := func(d realDrill) drillCase {
 		d.scenario = cmp.Or(d.scenario, "data-lost")
 		return d.asCase()

@@ -13,7 +13,7 @@ import (
 // hazardNames returns the sorted names of the checks that a drill can have as hazards.
 func hazardNames() []string {
 	hazards := append([]harness.Check{
-		check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.LeaseTermsKept{}, check.OldTokensWork{},
+		check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.OldTokensWork{},
 		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.NoSplitBrain{}, check.PeerURLKept{}, check.EndpointsComplete{},
 		check.BackupsSpread{}, check.StoppedBeforeRestore{}, check.WipedMembersReplaced{},
 		check.BackupsContinue{}, check.BackupJobRemains{}, check.BumpCoversInterval{}, check.SetupSurvivesReboot{},
@@ -29,9 +29,10 @@ func hazardNames() []string {
 }
 
 // validateHazard returns an error if a value of --accept-hazard is not the name of a hazard. An empty value accepts nothing.
+// Stored plans and commands also name the note, which has no effect.
 func validateHazard(name string) error {
 	known := hazardNames()
-	if config.IsEmpty(name) || slices.Contains(known, name) {
+	if config.IsEmpty(name) || name == harness.LeaseNote || slices.Contains(known, name) {
 		return nil
 	}
 	return usage.Unknown("hazard", name, known, "the hazards are "+strings.Join(known, ", "))

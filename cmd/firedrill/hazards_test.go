@@ -1,10 +1,12 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -40,12 +42,32 @@ func TestTheExampleIsStrictAndAcceptsOnlyUnavoidableHazards(t *testing.T) {
 		t.Fatalf("got exit %d after %d drills, want 0: %s", code, len(s.options), s.stderr.String())
 	}
 	for _, o := range s.options {
-		want := []string{"lease-terms-kept"}
+		var want []string
 		if o.Batch.Scenario(o.Batch.Drill) == "quorum-lost" {
 			want = append(want, "no-split-brain")
 		}
 		if !o.Strict || !slices.Equal(o.AcceptedHazards, want) {
 			t.Errorf("got strict %t and the accepted hazards %q, want true and %q", o.Strict, o.AcceptedHazards, want)
+		}
+	}
+}
+
+func TestAPlanIsStrictUnlessItSaysOtherwise(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "config.yaml", "strict: false\n") // a plan overrides this file
+	t.Setenv("FIREDRILL_CONFIG", "config.yaml")
+	const plan = "cluster: ./cluster\ndisasters:\n  data-lost:\n    runbook: runbooks/restore.sh\n"
+	for _, c := range []struct{ keys, flags, want string }{
+		{"", "", "true"},
+		{"", " --strict=false", "false"},
+		{"strict: false", "", "false"},
+		{"    strict: false", "", "false"},
+		{"strict: false", " --strict", "true"},
+	} {
+		writeInput(t, planfile.Name, plan+c.keys)
+		for _, command := range []string{"test", "gameday data-lost --plan firedrill.yaml"} {
+			p.call(command+c.flags, exitHeld)
+			p.same(fmt.Sprintf("strict of %q with %q", command+c.flags, c.keys), p.jobs[0].Options.Strict, c.want)
 		}
 	}
 }

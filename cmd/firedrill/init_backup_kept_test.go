@@ -34,7 +34,7 @@ func totalLossDrill(t *testing.T, cluster string, flags ...string) []string {
 	enterNewPlan(t, cluster)
 	return append([]string{
 		"run", "quorum-lost", "--victim", "all", "--cluster", "./cluster", "--runbook", "runbooks/restore.sh", "--arg", "{backup}",
-		"--input", "yes", "--input", "yes", "--strict", "--accept-hazard", "lease-terms-kept", "--rate", "40",
+		"--input", "yes", "--input", "yes", "--strict", "--rate", "40",
 	}, flags...)
 }
 

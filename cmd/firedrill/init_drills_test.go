@@ -61,7 +61,7 @@ func TestANewPlanDoesNotBootMembersThatWouldEndTheLossOfQuorum(t *testing.T) {
 }
 
 func TestANewPlanAcceptsALostBackupJobOnlyIfADrillLosesIt(t *testing.T) {
-	for hosts, want := range map[string]string{"m3": "[lease-terms-kept backup-job-remains no-split-brain]", "all": "[lease-terms-kept no-split-brain]"} {
+	for hosts, want := range map[string]string{"m3": "[backup-job-remains no-split-brain]", "all": "[no-split-brain]"} {
 		t.Run(hosts, func(t *testing.T) {
 			p := newPlanApp(t)
 			writeInput(t, "cluster/cluster.yaml", "backup-job: {cron: /etc/cron.d/backup, files: [/srv/backups]}\n")
@@ -82,7 +82,7 @@ func TestANewPlanKeepsTheReplacementOfTheCluster(t *testing.T) {
 
 	p.call("test quorum-lost --plan plan/firedrill.yaml", exitHeld)
 	p.same("the plan's replacement", p.jobs[0].Options.Replacement, "")
-	p.same("the accepted hazards", p.jobs[0].Options.AcceptedHazards, "[lease-terms-kept no-split-brain]")
+	p.same("the accepted hazards", p.jobs[0].Options.AcceptedHazards, "[no-split-brain]")
 }
 
 func TestASurpriseVariesAVictimThatTheRunbookIsGiven(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 func (o *drillFlags) addLimits(c *cobra.Command) {
 	f := c.Flags()
 	durationVar(f, &o.rto, "rto", 0, "recovery time objective: fail the drill if service is down for longer than this `time`, such as 2m")
-	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present, unless it is accepted")
+	f.BoolVar(&o.drill.Strict, "strict", false, "fail the drill if a hazard (a known weakness of the procedure) is present, unless it is accepted; a plan is strict by default")
 	f.StringArrayVar(&o.drill.AcceptedHazards, planfile.AcceptHazard, nil,
-		"let a strict drill pass despite this `hazard`, such as lease-terms-kept; may be repeated")
+		"let a strict drill pass despite this `hazard`, such as backups-spread; may be repeated")
 	usage.Complete(c, planfile.AcceptHazard, hazardNames()...)
 }
 

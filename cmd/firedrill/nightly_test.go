@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/planfile"
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 )
 
@@ -24,27 +26,51 @@ func nightlyExample(t *testing.T, language string) string {
 }
 
 // runNightly runs the manual's script in a shell in which each command fails, and then gives the same commands to the app. It
-// returns them, and the metrics.
-func (s *statusApp) runNightly(script string) (commands []string, metrics string) {
+// returns them, and the file of the metrics.
+func (s *statusApp) runNightly(script string) (commands []string, file string) {
 	s.t.Helper()
 	script = strings.NewReplacer("/srv/etcd-drills", ".", "/var/lib/prometheus/node-exporter", ".").Replace(script)
 	const recorder = `firedrill() { echo "$*"; return 3; }; timeout() { shift; "$@"; }` + "\n"
 	typed, _ := exec.CommandContext(s.t.Context(), "sh", "-c", recorder+script).Output() // it has the status of its last command
 	for line := range strings.Lines(string(typed)) {
-		commands = append(commands, strings.TrimSpace(line))
+		args := strings.Fields(line)
+		commands = append(commands, args[0])
+		file = args[len(args)-1]
 		s.code = 0
-		s.execute(s.t.Context(), strings.Fields(line)...)
+		s.execute(s.t.Context(), args...)
 	}
-	return commands, fileText(s.t, "firedrill.prom")
+	return commands, file
 }
 
 func TestTheNightlyExampleWritesTheStatusAfterAFailure(t *testing.T) {
 	script := nightlyExample(t, "sh")
-	commands, metrics := newReadyApp(t).runNightly(script)
-	if got, want := strings.Join(commands, "; "), "cluster diff; rehearse; status --prometheus ./firedrill.prom"; got != want {
-		t.Errorf("got the commands %q, want %q", got, want)
+	s := newReadyApp(t)
+	commands, file := s.runNightly(script)
+	s.same("the commands", commands, "[cluster rehearse status]")
+	plan, err := filepath.Abs(planfile.Name)
+	s.must(err)
+	expectTexts(t, fileText(t, file), fmt.Sprintf("firedrill_status_ready{plan=%q} 1", plan))
+}
+
+// The node exporter serves only the first of two equal series.
+func TestTheNightlyExampleTellsPlansApart(t *testing.T) {
+	script := nightlyExample(t, "sh")
+	s := newStatusApp(t)
+	root := t.TempDir()
+	dirOf := map[string]string{}
+	for _, dir := range []string{"prod/etcd", "test/etcd", "prod-etcd"} {
+		writeInput(t, filepath.Join(root, dir, planfile.Name), "")
+		t.Chdir(filepath.Join(root, dir))
+		_, file := s.runNightly(script)
+		_, series, _ := strings.Cut(fileText(t, file), "\nfiredrill_status_ready")
+		label, _, _ := strings.Cut(series, " ")
+		for _, name := range []string{file, label} {
+			if other, isTaken := dirOf[name]; isTaken {
+				t.Errorf("got %s for %s and for %s, want one for each plan", name, other, dir)
+			}
+			dirOf[name] = dir
+		}
 	}
-	expectTexts(t, metrics, `firedrill_status_ready{plan="firedrill.yaml"} 1`)
 }
 
 // alertTest returns a unit test for promtool in which the metrics have stayed the same since the time 0.
@@ -75,8 +101,8 @@ func TestTheAlertRulesOfTheManual(t *testing.T) {
 	now := time.Now()
 	s.clock = func() time.Time { return now }
 	fromZero := func() string { // promtool's clock starts at 0
-		_, metrics := s.runNightly(script)
-		return strings.ReplaceAll(metrics, fmt.Sprint(float64(now.Unix())), "0")
+		_, file := s.runNightly(script)
+		return strings.ReplaceAll(fileText(t, file), fmt.Sprint(float64(now.Unix())), "0")
 	}
 	ready := fromZero()
 	s.edit("rpo: 25h", "rpo: 1h")

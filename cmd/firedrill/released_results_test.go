@@ -29,7 +29,7 @@ func releasedResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	var files []string
-	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd", "39e6cf1", "8eb1ec5", "34ccbfc", "2a8ddb1"} {
+	for _, commit := range []string{"17e04ad", "df77d88", "b4bb7dd", "39e6cf1", "8eb1ec5", "34ccbfc", "2a8ddb1", "38d1313"} {
 		drills, err := filepath.Glob("../../harness/drill/testdata/released/" + commit + "-*.zip")
 		if err != nil || len(drills) == 0 {
 			t.Fatalf("no stored drills of %s: %v", commit, err)

@@ -70,7 +70,7 @@ disasters:
     complication: [backup-missing, backup-damaged]
     require-recovery: backup-damaged
 `
-	const common = " --cluster ./cluster --runbook runbooks/restore.sh"
+	const common = " --cluster ./cluster --runbook runbooks/restore.sh --strict=true"
 	const dataLost = "data-lost" + common + "\n" +
 		"data-lost" + common + " --complication backup-missing\n" +
 		"data-lost" + common + " --complication backup-damaged --require-recovery backup-damaged\n"

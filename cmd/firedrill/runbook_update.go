@@ -125,15 +125,19 @@ func (r *updateReport) updateRunbooks(set starter.Set, cluster string, paths []s
 			dir = filepath.Dir(dir)
 		}
 		r.files = append(r.files, pathsIn(dir, slices.Collect(maps.Keys(set.Files)))...)
-		changed, err := planfile.ProtectLibrary(dir)
-		if err != nil {
+		if err := r.addGitFiles(planfile.ProtectRunbooks(dir)); err != nil {
 			return err
-		}
-		if changed != "" {
-			r.Changes = append(r.Changes, "wrote "+changed+", so that Git keeps the library")
 		}
 	}
 	return nil
+}
+
+func (r *updateReport) addGitFiles(changed []string, err error) error {
+	for _, file := range changed {
+		r.Changes = append(r.Changes, "added rules for Git to "+fromWorkingDir(file))
+	}
+	r.files = append(r.files, changed...)
+	return err
 }
 
 // printUpdate prints the changes that were made before an error too.

@@ -73,6 +73,9 @@ func (u *planUpdate) run(addsJob bool) error {
 	if err := u.renewOtherFiles(set, draft); err != nil {
 		return err
 	}
+	if err := u.report.addGitFiles(u.dir.ProtectCluster(draft.Cluster)); err != nil {
+		return err
+	}
 	if len(job.files) > 0 {
 		u.report.advice = append(u.report.advice, howToInstall(draft, job))
 	}

@@ -288,20 +288,23 @@ func TestReadyWithTodaysLimits(t *testing.T) {
 	s.expectRecord("Open 0", "closed, because the plan was relaxed")
 
 	s.change = func(r *reports.Report) {
-		r.Findings = []harness.Finding{{Check: "lease-terms-kept", Kind: harness.Hazard, Verdict: harness.Violated}}
+		r.Findings = []harness.Finding{
+			{Check: "caches-fresh", Kind: harness.Hazard, Verdict: harness.Violated},
+			{Check: "lease-terms-kept", Kind: harness.Hazard, Verdict: harness.Violated}, // as releases stored this note
+		}
 		r.Phases.Redundancy = 20_000
 		r.Moments = map[string]int64{string(harness.ProcedureBegan): 1000, string(harness.ProcedureEnded): 21_000}
 	}
-	s.call("test", exitHeld)
+	s.call("test --strict=false", exitHeld)
 	for keys, code := range map[string]int{
-		"strict: true": exitViolated, "strict: true\naccept-hazard: [lease-terms-kept]": exitHeld,
-		"within: 21s": exitHeld, "within: 19s": exitInconclusive,
+		"": exitViolated, "accept-hazard: [caches-fresh]": exitHeld,
+		"strict: false\nwithin: 21s": exitHeld, "strict: false\nwithin: 19s": exitInconclusive,
 	} {
 		writeInput(t, planfile.Name, smallPlan+keys)
 		s.call("status", code)
 	}
 
-	writeInput(t, planfile.Name, smallPlan+"    complication: [backup-damaged]\nstrict: true\naccept-hazard: [lease-terms-kept]")
+	writeInput(t, planfile.Name, smallPlan+"    complication: [backup-damaged]\naccept-hazard: [caches-fresh]")
 	s.call("test --strict=false", exitHeld)
 	s.call("status", exitInconclusive, "1 of 2", "backup-damaged: strict")
 }

@@ -29,6 +29,8 @@ func TestReadyAfterEditsThatAffectNoResult(t *testing.T) {
 
 	for _, edit := range []struct{ file, text string }{
 		{"runbooks/.gitignore", "!/lib/\n"},
+		{"runbooks/.gitattributes", "*.sh eol=lf\n"},
+		{"cluster/.gitattributes", "* -text\n"},
 		{"runbooks/postgres.md", "Run `pg_restore`.\n"},
 		{"runbooks/contacts.md", "Call the second line.\n"},
 		{"runbooks/docs/network.png", "\x89PNG\x00"},

@@ -124,7 +124,7 @@ func (a *app) planSchema() ([]byte, error) {
 		Policy:   a.forParsing().policyCommand().Flags(),
 		Rehearse: a.forParsing().rehearseCommand(&rehearseOptions{}).Flags(),
 	}
-	return planfile.Schema(flags, names(a.disasters), append(complicationNames(), everyComplication), hazardNames())
+	return planfile.Schema(flags, names(a.disasters), append(complicationNames(), everyComplication), append(hazardNames(), harness.LeaseNote))
 }
 
 // test runs the drills of the chosen disasters, or of all disasters if none is chosen. It validates the plan before it starts

@@ -197,6 +197,9 @@ func Main(args []string) (status int, ran bool) {
 		return status, true
 	}
 	timerslack.Raise()
+	if signal.Ignored(syscall.SIGHUP) { // the host's programs must not inherit the nohup of firedrill
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	var err error

@@ -11,7 +11,7 @@ import (
 type LeaseTermsKept struct{ none }
 
 // Name returns "lease-terms-kept".
-func (LeaseTermsKept) Name() string { return "lease-terms-kept" }
+func (LeaseTermsKept) Name() string { return harness.LeaseNote }
 
 // Claim returns the statement that is true if the check passes.
 func (LeaseTermsKept) Claim() string {

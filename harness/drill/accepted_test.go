@@ -11,10 +11,10 @@ import (
 
 func TestStoredEvidenceKeepsTheAcceptedHazards(t *testing.T) {
 	d := &drill{
-		opts: Options{AcceptedHazards: []string{"lease-terms-kept", "no-alarms"}},
+		opts: Options{AcceptedHazards: []string{"revisions-unique", "no-alarms"}},
 		scenario: harness.Scenario{
 			Promises: []harness.Check{check.NoAlarms{}},
-			Hazards:  []harness.Check{check.LeaseTermsKept{}, check.CachesFresh{}},
+			Hazards:  []harness.Check{check.RevisionsUnique{}, check.CachesFresh{}},
 		},
 	}
 	checks, err := d.storedChecks()
@@ -36,11 +36,31 @@ func TestStoredEvidenceKeepsTheAcceptedHazards(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range report.Findings {
-		if want := f.Check == "lease-terms-kept"; f.Accepted != want {
+		if want := f.Check == "revisions-unique"; f.Accepted != want {
 			t.Errorf("%s %s: got accepted = %t, want %t", f.Kind, f.Check, f.Accepted, want)
 		}
 	}
-	if want := " --strict --accept-hazard lease-terms-kept"; !strings.HasSuffix(report.Rerun, want) {
+	if want := " --strict --accept-hazard revisions-unique"; !strings.HasSuffix(report.Rerun, want) {
 		t.Errorf("got the command %q, want it to end with %q", report.Rerun, want)
+	}
+}
+
+func TestTheResetOfLeasesNeedsNoWaiver(t *testing.T) {
+	lease := []harness.Check{check.LeaseTermsKept{}}
+	for want, d := range map[string]*drill{
+		"note":    {scenario: harness.Scenario{Hazards: lease}},
+		"promise": {scenario: harness.Scenario{Promises: lease}},
+	} {
+		checks, err := d.storedChecks()
+		if err != nil {
+			t.Fatal(err)
+		}
+		report, err := Judge(&harness.Evidence{Strict: true, Checks: checks})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if f := report.Findings[0]; string(f.Kind) != want || f.CountsAsPromise(true) != (want == "promise") {
+			t.Errorf("got %+v, want a %s", f, want)
+		}
 	}
 }

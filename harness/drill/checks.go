@@ -475,5 +475,6 @@ func Checks(s harness.Scenario, o Options) (reports.PlannedChecks, error) {
 		return names
 	}
 	c := p.checks
-	return reports.PlannedChecks{Premises: names(c.premises), Promises: names(c.promises), Hazards: names(c.hazards), LeftOut: c.leftOut}, nil
+	hazards, notes := harness.SplitNotes(c.hazards)
+	return reports.PlannedChecks{Premises: names(c.premises), Promises: names(c.promises), Hazards: names(hazards), Notes: names(notes), LeftOut: c.leftOut}, nil
 }

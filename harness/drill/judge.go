@@ -58,10 +58,11 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 // storedChecks returns the drill's checks as the evidence stores them.
 func (d *drill) storedChecks() ([]harness.StoredCheck, error) {
 	var checks []harness.StoredCheck
+	hazards, notes := harness.SplitNotes(d.scenario.Hazards)
 	for _, list := range []struct {
 		kind   harness.FindingKind
 		checks []harness.Check
-	}{{harness.Premise, d.scenario.Premises}, {harness.Promise, d.scenario.Promises}, {harness.Hazard, d.scenario.Hazards}} {
+	}{{harness.Premise, d.scenario.Premises}, {harness.Promise, d.scenario.Promises}, {harness.Hazard, hazards}, {harness.Note, notes}} {
 		for _, c := range list.checks {
 			entry, err := check.Store(list.kind, d.plan.withPlaceholderValues(c))
 			if err != nil {

@@ -150,7 +150,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	}
 	run.Removed = lists.Count(r.Backups, func(b reports.Backup) bool { return b.Removed > 0 })
 	for _, f := range r.Findings {
-		if f.Verdict != harness.Held && f.Kind != harness.Hazard {
+		if f.Verdict != harness.Held && !f.Kind.IsRisk() {
 			run.Failed = append(run.Failed, f.Check)
 		}
 	}

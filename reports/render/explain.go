@@ -52,7 +52,9 @@ func (s Style) Explain(sc harness.Scenario) (string, error) {
 	s.checks(&b, "preconditions: the drill is inconclusive unless all are met", sc.Premises)
 	s.checks(&b, "required checks", sc.Promises)
 	s.checks(&b, "required checks if Kubernetes runs on the cluster", sc.OnKubernetes)
-	s.checks(&b, "hazards: present if the check fails; with --strict, they fail the drill unless accepted", sc.Hazards)
+	hazards, notes := harness.SplitNotes(sc.Hazards)
+	s.checks(&b, "hazards: present if the check fails; with --strict, they fail the drill unless accepted", hazards)
+	s.checks(&b, "notes on etcd itself: they do not affect the verdict", notes)
 	return b.String(), nil
 }
 

@@ -73,3 +73,17 @@ func TestAnAcceptedHazardStaysVisible(t *testing.T) {
 		}
 	}
 }
+
+func TestANoteAsksForNoWaiver(t *testing.T) {
+	r := withHazard(harness.LeaseNote, true, false)
+	r.Findings[1].Kind = harness.Note
+	r.Verdict = harness.Judge(r.Findings, true)
+	if r.Verdict != harness.Held {
+		t.Errorf("got the verdict %s, want held", r.Verdict)
+	}
+	for format, text := range formatsOf(t, r) {
+		if !strings.Contains(text, harness.LeaseNote) || strings.Contains(text, "accept") || strings.Contains(text, "hazard present") {
+			t.Errorf("%s: want the note, and nothing about accepting it, got:\n%s", format, text)
+		}
+	}
+}

@@ -81,6 +81,7 @@ func (s Style) planChecks(b *strings.Builder, p DrillsPlan) {
 		s.planFact(b, "preconditions", strings.Join(checks.Premises, ", "))
 		s.planFact(b, "required checks", strings.Join(checks.Promises, ", "))
 		s.planFact(b, "hazards", strings.Join(checks.Hazards, ", "))
+		s.planFact(b, "notes", strings.Join(checks.Notes, ", "))
 		for _, line := range leftOutByReason(checks.LeftOut) {
 			s.planFact(b, "omitted", line)
 		}

@@ -61,6 +61,7 @@ type Entry struct {
 	Premises      []string       `json:"premises"`
 	Promises      []string       `json:"promises"`
 	Hazards       []string       `json:"hazards"`
+	Notes         []string       `json:"notes,omitempty"`
 }
 
 // ListJSON writes the catalogue as a JSON array of Entry.
@@ -132,9 +133,10 @@ func eachStep(sc harness.Scenario, do func(step harness.Step, hosts []string) er
 }
 
 func entryOf(sc harness.Scenario) Entry {
+	hazards, notes := harness.SplitNotes(sc.Hazards)
 	return Entry{
 		Name: sc.Name, Summary: sc.Summary, NeedsRecovery: sc.NeedsRecovery, Source: sc.Source, Labels: append([]string{}, sc.Labels...),
 		VariantOf: sc.VariantOf, Members: sc.Given.Members, FixedBecause: sc.Given.OnlyBecause, WithinMS: sc.Within.Milliseconds(),
-		Premises: checkNames(sc.Premises), Promises: checkNames(sc.Promises), Hazards: checkNames(sc.Hazards),
+		Premises: checkNames(sc.Premises), Promises: checkNames(sc.Promises), Hazards: checkNames(hazards), Notes: checkNames(notes),
 	}
 }

@@ -84,7 +84,9 @@ func checksums(cache *memo.Cache, name string, omits func(userdir.Copy, string) 
 	if err != nil {
 		return "", nil, err
 	}
-	sums, err := dir.Sums(func(file string) bool { return file != BaselineFile && file != settingsFile && !omits(dir, file) })
+	sums, err := dir.Sums(func(file string) bool {
+		return !slices.Contains([]string{BaselineFile, settingsFile, ".gitattributes"}, file) && !omits(dir, file)
+	})
 	if err != nil {
 		return "", nil, err
 	}

@@ -9,7 +9,7 @@ import (
 
 var (
 	documentName = lazyregexp.New(`(?i)\.(md|mdx|markdown|rst|adoc|txt|pdf|docx?|odt|xlsx|pptx|png|jpe?g|gif|svg|webp|drawio)$|` +
-		`(^|/)(README|LICEN[CS]E|NOTICE|CHANGELOG|CODEOWNERS|TODO|\.gitignore)$`)
+		`(^|/)(README|LICEN[CS]E|NOTICE|CHANGELOG|CODEOWNERS|TODO|\.gitignore|\.gitattributes)$`)
 	// spareSuffix matches what `firedrill runbook update` appends to the name of a previous or a proposed version of a file.
 	spareSuffix = lazyregexp.New(`\.(old|new)(\.\d+)?$`)
 )

@@ -206,7 +206,7 @@
 # The remedies follow https://etcd.io/docs/latest/op-guide/recovery/ and
 # https://kubernetes.io/docs/tasks/administer-cluster/configure-upgrade-etcd/.
 - title: The clients
-  note: In a drill, this kind of check is reported as a hazard, unless the procedure requires it. A hazard changes the verdict only with `--strict`, and only if `--accept-hazard` does not name it.
+  note: In a drill, this kind of check is reported as a hazard, unless the procedure requires it. A hazard changes the verdict only in a strict plan or with `--strict`, and only if `--accept-hazard` does not name it.
   checks:
     - check: applications-work
       holds-if: Every application in `cluster.yaml` passes its check after the recovery.
@@ -221,8 +221,8 @@
       holds-if: Clients know the endpoint of every member, so the loss of one member does not cut them off.
       remedy: Give clients the endpoints of all members.
     - check: lease-terms-kept
-      holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, with any procedure.
-      remedy: Expect keys with a lease to stay longer, and revoke a lease with `etcdctl lease revoke ID` if its keys must be deleted. In a strict drill, accept this hazard.
+      holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, so this is only a note.
+      remedy: Expect keys with a lease to stay longer, and revoke a lease with `etcdctl lease revoke ID` if its keys must be deleted.
     - check: old-tokens-work
       holds-if: A client that logged in before the fault still gets responses. After a restore, a request with an old simple token hangs until the new log reaches the token's index.
       remedy: Restart the clients that log in with a password, so that they log in again.

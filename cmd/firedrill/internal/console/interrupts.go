@@ -14,8 +14,17 @@ import (
 // ErrInterrupted is the cause of a context that Ctrl-C or SIGTERM ended.
 var ErrInterrupted = errors.New("interrupted")
 
-// Interrupts handles the signals that stop a command: SIGINT (Ctrl-C), SIGTERM and SIGHUP. The first signal cancels the
-// command's context, which starts the teardown. Further signals do not abort the teardown.
+// StopSignals returns the signals that stop a command: SIGINT (Ctrl-C), SIGTERM and, except under nohup, SIGHUP. Catching an
+// ignored signal would also end the protection of the programs that the command starts.
+func StopSignals() []os.Signal {
+	if signal.Ignored(syscall.SIGHUP) {
+		return []os.Signal{os.Interrupt, syscall.SIGTERM}
+	}
+	return []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}
+}
+
+// Interrupts handles the StopSignals. The first signal cancels the command's context, which starts the teardown. Further signals
+// do not abort the teardown.
 //
 // SIGPIPE is ignored: by default a reader that goes away (run … | head) would end this process
 // without a tear-down.
@@ -33,7 +42,7 @@ func CatchInterrupts(parent context.Context, messages io.Writer) (*Interrupts, f
 	i := &Interrupts{messages: messages}
 	i.Context, i.end = context.WithCancelCause(parent)
 	signals := make(chan os.Signal, 8)
-	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE)
+	signal.Notify(signals, append(StopSignals(), syscall.SIGPIPE)...)
 	watched := make(chan struct{})
 	go func() {
 		defer close(watched)

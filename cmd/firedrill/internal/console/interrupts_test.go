@@ -3,7 +3,10 @@ package console
 import (
 	"context"
 	"errors"
+	"io"
 	"os"
+	"os/exec"
+	"os/signal"
 	"strings"
 	"syscall"
 	"testing"
@@ -23,5 +26,21 @@ func TestInterrupts(t *testing.T) {
 			t.Errorf("%s: %q", s, messages.String())
 		}
 		stop()
+	}
+}
+
+// The programs that a command starts, such as ssh, are protected only if the signal remains ignored.
+func TestNohupProtectsACommandAndItsChildren(t *testing.T) {
+	signal.Ignore(syscall.SIGHUP) // as nohup does
+	i, stop := CatchInterrupts(t.Context(), io.Discard)
+	defer stop()
+	caught := make(chan os.Signal, 2)
+	defer i.Intercept(func(s os.Signal) bool { caught <- s; return true }, io.Discard)()
+
+	if err := exec.CommandContext(t.Context(), "sh", "-c", "kill -HUP $PPID $$; kill -TERM $PPID").Run(); err != nil {
+		t.Errorf("got %v, want the child to survive SIGHUP", err)
+	}
+	if s := <-caught; s != syscall.SIGTERM {
+		t.Errorf("got the signal %q, want only %q", s, syscall.SIGTERM)
 	}
 }

@@ -106,6 +106,13 @@ func (d *Directory) PathToCluster(cluster string) (string, error) {
 // Write writes a plan with its schema and runbooks into the directory, and a workflow under the root of the repository. It
 // returns their paths relative to the directory. If any of the files exists, it writes nothing.
 func (d *Directory) Write(draft Draft) (names []string, err error) {
+	if names, err = d.write(draft); err != nil {
+		return nil, err
+	}
+	return d.protect(names, draft.Cluster)
+}
+
+func (d *Directory) write(draft Draft) (names []string, err error) {
 	files, err := draft.files()
 	if err != nil {
 		return nil, err
@@ -134,12 +141,19 @@ func (d *Directory) Write(draft Draft) (names []string, err error) {
 			return nil, err
 		}
 	}
-	protected, err := ProtectLibrary(filepath.Join(d.path, RunbookDir))
-	if protected != "" {
-		names = append(names, filepath.Join(RunbookDir, ignoreFile))
-		slices.Sort(names)
+	return names, nil
+}
+
+// protect writes the files for Git, and returns them among the other names, sorted.
+func (d *Directory) protect(names []string, cluster string) ([]string, error) {
+	ofRunbooks, runbooksErr := ProtectRunbooks(filepath.Join(d.path, RunbookDir))
+	ofCluster, err := d.ProtectCluster(cluster)
+	for _, file := range append(ofRunbooks, ofCluster...) {
+		name, _ := filepath.Rel(d.path, file) // both are absolute
+		names = append(names, name)
 	}
-	return names, err
+	slices.Sort(names)
+	return names, errors.Join(runbooksErr, err)
 }
 
 // WithLibraryAsOne replaces the files of the runbooks' library by their directory, in a copy of a sorted list.

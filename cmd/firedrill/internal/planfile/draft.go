@@ -17,9 +17,6 @@ import (
 //go:embed example
 var example embed.FS
 
-// leaseHazard is accepted at the top of each new plan, because no runbook can avoid it.
-const leaseHazard = "lease-terms-kept"
-
 // RunbookDir is the directory next to a new plan into which its runbooks are written.
 const RunbookDir = "runbooks"
 
@@ -93,12 +90,8 @@ func (d Draft) files() (map[string][]byte, error) {
 	t, err := template.New(name).Funcs(template.FuncMap{
 		"yaml":            inlineYAML,
 		"oneLine":         func(text string) string { return strings.Join(strings.Fields(text), " ") },
-		"leaseHazard":     func() string { return leaseHazard },
 		"newSalt":         NewSalt,
 		"majorityReturns": d.majorityReturns,
-		"otherHazards": func(hazards []string) []string {
-			return slices.DeleteFunc(slices.Clone(hazards), func(hazard string) bool { return hazard == leaseHazard })
-		},
 	}).ParseFS(example, "example/"+name)
 	if err != nil {
 		return nil, err

@@ -28,14 +28,17 @@ func (d *Directory) WriteExample(ctx context.Context, draft Draft) (names []stri
 	draft.Cluster = "./" + ClusterDir
 	draft.HasEtcdVersion = true
 	draft.SampleBackup = backupFile
-	names, err = d.Write(draft)
+	names, err = d.write(draft)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := dataset.Write(ctx, filepath.Join(d.path, backupFile), dataset.Spec{Keys: 100, ValueSize: 64, Seed: 1}); err != nil {
 		return nil, err
 	}
-	return append(names, backupFile, ClusterDir), writeCluster(filepath.Join(d.path, ClusterDir))
+	if err := writeCluster(filepath.Join(d.path, ClusterDir)); err != nil {
+		return nil, err
+	}
+	return d.protect(append(names, backupFile, ClusterDir), draft.Cluster)
 }
 
 // writeCluster writes a built-in cluster. Its nodes run the etcd in firedrill, so that the example needs no download.

@@ -46,7 +46,13 @@ type Setting struct {
 	Place    string
 	FromFlag bool // the values are not from the file
 
-	written []string // Values before relative paths were resolved
+	written   []string // Values before relative paths were resolved
+	isDefault bool
+}
+
+// defaults returns the settings of a plan without keys, where they differ from those of the flags.
+func defaults(file string) Settings {
+	return Settings{"strict": {Values: []string{"true"}, Place: file, isDefault: true}}
 }
 
 // Written returns the values as the file has them, so they do not depend on the working directory.
@@ -114,7 +120,9 @@ func (p Plan) Digest() string {
 	sum := sha256.New()
 	for _, d := range p.Disasters {
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
-			fmt.Fprintf(sum, "%s %s %q\n", d.Name, key, d.Settings[key].written)
+			if setting := d.Settings[key]; !setting.isDefault { // stored results have the digest of what is written
+				fmt.Fprintf(sum, "%s %s %q\n", d.Name, key, setting.written)
+			}
 		}
 	}
 	return fmt.Sprintf("%.8x", sum.Sum(nil))

@@ -50,7 +50,7 @@ func (r Reader) Read() (Plan, error) {
 }
 
 func (r Reader) readTop(top *yaml.Node) (Plan, error) {
-	plan := Plan{Path: r.Path, Top: Settings{}, Policy: Settings{}, Rehearse: Settings{}}
+	plan := Plan{Path: r.Path, Top: defaults(r.Path), Policy: Settings{}, Rehearse: Settings{}}
 	entries, err := r.entries(top)
 	if err != nil {
 		return plan, err

@@ -50,7 +50,7 @@ func (r Row) hasFindings() bool { return r.run.Damage == nil && len(r.run.Drill.
 func (r *Row) applyDrillLimits(limits Limits) {
 	findings := slices.Clone(r.run.Drill.Findings)
 	for i, f := range findings {
-		findings[i].Accepted = f.Kind == harness.Hazard && slices.Contains(limits.AcceptedHazards, f.Check)
+		findings[i].Accepted = f.Kind == harness.Hazard && (slices.Contains(limits.AcceptedHazards, f.Check) || f.Check == harness.LeaseNote)
 	}
 	r.judge(withRTO(findings, r.run.Drill, limits.RTO), limits.Strict)
 }

@@ -79,7 +79,6 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		return etcdconfig.Of(m.Flags).Get("initial-cluster-state") == "existing"
 	})
 	r.Warnings = s.Warnings
-	r.AcceptHazards = []string{"lease-terms-kept"}
 	if c.Auth != nil {
 		r.AcceptHazards = append(r.AcceptHazards, "old-tokens-work")
 	}

@@ -19,7 +19,8 @@ func (c catalogue) hazards() Section {
 			{"not evaluated", TextCell}},
 	}
 	s.Paragraphs = []string{"A hazard is a risk that remains after the recovery, such as stale client caches. It is present if its check fails. " +
-		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill."}
+		"The table counts the drills on all runtimes. A hazard without a number had the same result in every drill. " +
+		code(harness.LeaseNote) + " is only a note, because it describes etcd and not the recovery."}
 	var without []string
 	for _, sc := range c.all {
 		if len(sc.Hazards) == 0 {

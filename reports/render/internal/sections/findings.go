@@ -100,7 +100,7 @@ func examples(offending []string, out Output) []string {
 
 func findingOf(f harness.Finding, strict bool) Finding {
 	shown := Finding{Word: findingWord(f.Kind, f.Verdict), Tone: f.Verdict.String(), Check: f.Check, Detail: f.Detail, Claim: f.Claim, Offending: f.Offending}
-	if f.Kind != harness.Hazard {
+	if !f.Kind.IsRisk() {
 		return shown
 	}
 	shown.Subject = hazardSubjects[f.Check]
@@ -131,16 +131,16 @@ func isBrokenPromise(f harness.Finding) bool {
 }
 
 func isInherent(f harness.Finding) bool {
-	return f.Kind == harness.Hazard && inherentHazards[f.Check] != ""
+	return f.Kind.IsRisk() && inherentHazards[f.Check] != ""
 }
 
-// inherentOf returns the section of the hazards that etcd has with any procedure, if the output shows one. A screen and
-// Markdown show such a hazard only if it did not pass in a strict drill.
+// inherentOf returns the section of the notes, if the output shows one. A screen and Markdown show a note only if it is present in
+// a strict drill. Older reports have a hazard instead, which may have decided their verdict.
 func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 	short := out == Screen || out == Markdown
 	s := Section{Title: "Behaviour of etcd", About: "etcd behaves this way regardless of the procedure."}
 	for _, f := range lists.Filter(findings, isInherent) {
-		if short && (!strict || f.Verdict == harness.Held) {
+		if short && (!strict || f.Verdict == harness.Held || (f.Kind == harness.Note && f.Verdict == harness.Inconclusive)) {
 			continue
 		}
 
@@ -148,7 +148,7 @@ func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 		if out != Text && !f.CountsAsPromise(strict) {
 			shown.Todo = ""
 		}
-		if short && f.Accepted && f.Verdict == harness.Violated { // one line is enough
+		if short && !f.CountsAsPromise(strict) && f.Verdict == harness.Violated { // one line is enough
 			shown = Finding{Word: shown.Word, Tone: shown.Tone, Check: f.Check, Detail: inherentHazards[f.Check]}
 		}
 		s.Findings = append(s.Findings, shown)
@@ -162,7 +162,10 @@ func inherentOf(findings []harness.Finding, strict bool, out Output) []Section {
 
 // findingWord returns the word for a verdict. Hazards are not requirements, so they are "present" or "absent".
 func findingWord(kind harness.FindingKind, v harness.Verdict) string {
-	if kind == harness.Hazard {
+	if kind == harness.Note && v == harness.Violated {
+		return "note"
+	}
+	if kind.IsRisk() {
 		return [...]string{harness.Inconclusive: "unknown", harness.Held: "absent", harness.Violated: "present"}[v]
 	}
 	return v.String()

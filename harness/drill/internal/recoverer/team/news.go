@@ -139,7 +139,7 @@ func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 	if m := r.VersionMismatch; m != nil {
 		fmt.Fprintf(&text, "  %s\n", m)
 	}
-	failed := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Verdict == harness.Held || f.Kind == harness.Hazard })
+	failed := slices.DeleteFunc(slices.Clone(r.Findings), func(f harness.Finding) bool { return f.Verdict == harness.Held || f.Kind.IsRisk() })
 	if r.Verdict == harness.Violated {
 		failed = slices.DeleteFunc(failed, func(f harness.Finding) bool { return f.Verdict != harness.Violated })
 	}
