@@ -138,6 +138,7 @@ func (a *app) addPlannedRehearsal(p *status.Plan, plan planfile.Plan) error {
 	p.Rehearsal.Inputs.Released.Checksums = planned.run.releasedChecksumsOfKeys()
 	if o.hosts.Image == "" && o.hosts.EtcdBin == "" {
 		p.Rehearsal.EtcdVersion = cmp.Or(o.hosts.etcdVersion, embedded.Version)
+		p.Rehearsal.IsBuiltIn = p.Rehearsal.EtcdVersion == embedded.Version
 	}
 	return nil
 }

@@ -79,6 +79,7 @@ type Rehearsal struct {
 	Limits      reports.RehearsalLimits
 	Members     int
 	EtcdVersion string // "": an image or a directory supplies etcd
+	IsBuiltIn   bool   // that version is firedrill's own, so an upgrade changes its patch level
 }
 
 // Obstacle is a known fact about the nodes that stops a runbook.

@@ -64,7 +64,8 @@ func (s *Status) assessRehearsal(run *results.Run) Row {
 	if r.Members > 0 && r.Members < today.Members {
 		row.Changes = append(row.Changes, "members")
 	}
-	if r.EtcdVersion != "" && today.EtcdVersion != "" && r.EtcdVersion != today.EtcdVersion {
+	isSameEtcd := r.EtcdVersion == today.EtcdVersion || (today.IsBuiltIn && harness.MinorOf(r.EtcdVersion) == harness.MinorOf(today.EtcdVersion))
+	if r.EtcdVersion != "" && today.EtcdVersion != "" && !isSameEtcd {
 		row.Changes = append(row.Changes, "etcd-version")
 	}
 	if run.Absence == "" {
