@@ -71,9 +71,9 @@ disasters:
 
 func TestAPlanGivesTheSameDrillsAsPeopleSaveIt(t *testing.T) {
 	enterExample(t)
-	const want = `quorum-lost --cluster ./cluster --input yes --input 007 --rate 50 --runbook runbooks/restore.sh
-data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh
-data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh --complication backup-missing
+	const want = `quorum-lost --cluster ./cluster --input yes --input 007 --rate 50 --runbook runbooks/restore.sh --strict=true
+data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh --strict=true
+data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh --strict=true --complication backup-missing
 `
 	for name, plan := range map[string]string{
 		"plain":           samplePlan,
@@ -85,7 +85,7 @@ data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh
 			t.Errorf("%s: got\n%swant\n%s", name, got, want)
 		}
 	}
-	if got := drillsOfPlan(t, samplePlan, "data-lost --cluster kubeadm --shard 1/2"); !regexp.MustCompile(`^data-lost --cluster kubeadm .*restore.sh\n$`).MatchString(got) {
+	if got := drillsOfPlan(t, samplePlan, "data-lost --cluster kubeadm --shard 1/2"); !regexp.MustCompile(`^data-lost --cluster kubeadm .*restore.sh --strict=true\n$`).MatchString(got) {
 		t.Errorf("got %s, want only the plain drill of data-lost, on kubeadm", got)
 	}
 }
