@@ -43,7 +43,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/internal/salted", "ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
@@ -238,7 +238,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/etcd/withhold", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/userdir/memo"}, reader...), deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/userdir/memo"}, reader...), deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

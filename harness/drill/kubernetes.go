@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
 )
@@ -33,7 +33,7 @@ func (k *kubernetesApplication) say(format string, args ...any) {
 
 // withheld redacts an error of the control plane, whose logs and responses can quote the objects of a user's snapshot.
 func (k *kubernetesApplication) withheld(err error) error {
-	return withhold.Error(err, k.drill.recorder.Output.Text)
+	return record.WithholdInError(err, k.drill.recorder.Output.Text)
 }
 
 // start starts a control plane on the cluster.

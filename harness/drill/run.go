@@ -23,7 +23,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
@@ -129,7 +128,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
-		err = withhold.Error(maskError(err, d.recorder.Passwords.Known), d.recorder.Output.Exits)
+		err = record.WithholdInError(maskError(err, d.recorder.Passwords.Known), d.recorder.Output.Exits)
 		if diskfull.In(err.Error()) { // match the text, because the error may quote the output of any program
 			err = hint.Default(err, d.diskFullHint())
 		}

@@ -17,7 +17,6 @@ func TestFilesAreSearchedForSecrets(t *testing.T) {
 	}{
 		"across two parts":      {"all.yml", partSize - 16, "***"},
 		"after the first part":  {"all.yml", partSize + 16, "***"},
-		"late in a log":         {"init.log", 3 * partSize, "***"},
 		"a collection's role":   {"ansible_collections/a/b/roles/c/defaults/main.yml", 0, "***"},
 		"a collection's manual": {"ansible_collections/a/b/docs/example.yml", 0, "Marble-Gate"},
 	} {

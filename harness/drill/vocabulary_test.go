@@ -17,7 +17,7 @@ func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
 	for name, text := range map[string]string{
 		"restore.sh": "#!/bin/bash\n. \"$(dirname \"$0\")/.env\"\n. \"$(dirname \"$0\")/lib.sh\"\netcdctl --user root:Wvj7FAc9QeWJ get zorbling\n",
 		"lib.sh":     "quibble() {\n  local room=dUStPKR0CsTy4Qwb8D\n}\n",
-		".env":       "SEAL=fortunately\nSPOOL=/srv/qspool/restores\n",
+		".env":       "SEAL=fortunately\nPIN=tiger\nSPOOL=/srv/qspool/restores\nHOOK=https://hooks.zorbchat.com/T0AAB7Q\nNAS_HOST=zorbnas01\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
 			t.Fatal(err)
@@ -34,8 +34,8 @@ func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
 	inContainers := plan{layout: cluster, runbook: rb}
 	local := plan{steps: []harness.Step{{Do: harness.Executable{Path: path}}}}
 
-	const fromFiles = "zorbling quibble /srv/qspool/restores Wvj7FAc9QeWJ fortunately dUStPKR0CsTy4Qwb8D Oq9wMxEhh2FD"
-	const filtered = "zorbling quibble /srv/qspool/restores *** [] [] []"
+	const fromFiles = "zorbling quibble /srv/qspool/restores zorbnas01 hooks.zorbchat.com/T0AAB7Q Wvj7FAc9QeWJ tiger fortunately dUStPKR0CsTy4Qwb8D Oq9wMxEhh2FD"
+	const filtered = "zorbling quibble /srv/qspool/restores zorbnas01 hooks.zorbchat.com/[] *** [] [] [] []"
 	const fromOptions = " k8smaster2 zdocJ2isAjIh marmalade"
 	placeholder := regexp.MustCompile(`withheld-\w+`)
 	for name, c := range map[string]struct {

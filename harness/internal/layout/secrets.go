@@ -40,7 +40,7 @@ func (c *Cluster) SuspectLines() (places []string) {
 func (c *Cluster) LearnSecrets(masker *password.Masker) {
 	if c.Auth != nil {
 		for _, value := range c.Auth.Passwords {
-			masker.LearnSetting("password", value)
+			masker.LearnVariables([]string{"password=" + value})
 		}
 	}
 	if c.Job != nil && c.Job.InKubernetes != nil {

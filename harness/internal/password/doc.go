@@ -2,7 +2,7 @@
 // that asks for one. It removes such secrets from imported files, and masks them in a runbook and in commands. It does not search
 // the output of programs, because no rule can find every secret there: see package withhold.
 //
-// The rules are in rules.go, names.go, arguments.go and url.go, and file.secrets applies them for both Redact and Masker. Most are
+// The rules are in rules.go and arguments.go, and file.secrets applies them for both Redact and Masker. Most are
 // patterns, because the text may be a fragment of any language, with nested quoting.
 //
 // The two differ only when in doubt. A Masker also masks a password that may be a name or a path. Redact keeps such a value

@@ -11,7 +11,6 @@ func TestGivenSecretsAreMasked(t *testing.T) {
 		"a key like a path":      {"/k9Qz/Xv2Lp8Rt4Wm", "key /k9Qz/Xv2Lp8Rt4Wm", "key ***"},
 		"with a mask and dollar": {"$ab***cd", "got $ab***cd", "got ***"},
 		"one of several lines":   {"first line\r\n  second line\n", "second line", "***"},
-		"a short word":           {"4711", "pin 4711, not 47110", "pin ***, not 47110"},
 		"short":                  {"1", "X=1 X='1' X=10 AX=1 exit 1", "X=*** X='***' X=10 AX=1 exit 1"},
 		"not UTF-8":              {"\xff", "X=\xff", "X=***"},
 		"an ordinary word":       {"restore", "X=restore etcdutl snapshot restore", "X=*** etcdutl snapshot restore"},

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
 	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
@@ -19,30 +18,7 @@ var (
 	wordOrNumber = lazyregexp.New(`^([A-Za-z][a-z]+|[A-Z]+|\d+)$`)
 	// server matches the beginning of a URL, up to its path.
 	server = lazyregexp.New(`^https?://[\w.:-]+/`)
-	// privateKey matches the beginning of a private key: of PEM, PGP or age, or in base64, as in a kubeconfig.
-	privateKey = lazyregexp.New(`-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(?s:.{0,200}?)[A-Za-z0-9+/]{16}|AGE-SECRET-KEY-[0-9A-Z-]{20}|` +
-		`LS0tLS1CRUdJT\w{0,20}(UFJJVkFURSBLRVktLS0t|BSSVZBVEUgS0VZLS0tL|QUklWQVRFIEtFWS0tLS)`)
-	// shortName matches a short word that is common in commands: a port of etcd, a file mode, a duration, a flag or a path.
-	shortName = lazyregexp.New(`^(etcd\d?|2379|2380|0[4-7][045][045]|\d+(ms|[smh])|[-/][\w./-]*)$`)
 )
-
-// memberIDLength is the length of etcd's IDs in hexadecimal, which look like tokens.
-const memberIDLength = 16
-
-// KeepVisible declares names that results show anyway, and by which commands are evaluated, such as those of hosts. A secret
-// that is learned later and is a part of such a name is masked only where its context shows that it is a secret.
-func (m *Masker) KeepVisible(names ...string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.public = append(m.public, names...)
-}
-
-// Learn remembers the passwords in a command or a script, and the variables that hold them.
-func (m *Masker) Learn(script string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.learn(script)
-}
 
 // HasValues reports whether the masker has learned a secret, even one that is too ordinary to mask.
 func (m *Masker) HasValues() bool {
@@ -60,24 +36,15 @@ func (m *Masker) LearnFile(path, text string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	m.found = m.found || hasPrivateKey(text)
-	f := m.withContext(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
+	f := m.withVariables(newFile(path, strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r\n", "\n")))
 	if f.isOneSecret() {
-		for line := range strings.Lines(f.text) {
-			m.learnLiteral(line)
-			m.learnLiteral(line[strings.LastIndexByte(line, ':')+1:]) // as in .pgpass
-		}
+		m.learnLiterals(f, []span{{end: len(f.text)}})
 		return
 	}
-
+	const memberIDLength = 16 // etcd's IDs look like tokens
 	_, inURLs := f.inURLs()
 	inURLs = slices.DeleteFunc(inURLs, func(s span) bool { return len(f.value(s)) <= memberIDLength || !isToken(f.value(s)) })
 	m.learnLiterals(f, append(f.literalSecrets(), inURLs...))
-}
-
-// LearnSetting is like LearnFile for one variable.
-func (m *Masker) LearnSetting(name, value string) {
-	m.LearnFile("", name+"='"+strings.ReplaceAll(value, "'", "")+"'")
 }
 
 // LearnScript remembers the secrets in a script and in its arguments. It ignores the text of a compiled program.
@@ -95,10 +62,7 @@ func (m *Masker) LearnScript(source string, args []string) {
 
 // LearnArguments remembers the secrets among the arguments of a program, including tokens without any context.
 func (m *Masker) LearnArguments(args []string) {
-	editArgs(args, func(line string) string {
-		m.Learn(line)
-		return line
-	})
+	m.Learn(joinArgs(args))
 	for _, arg := range args {
 		m.LearnFile("", arg)
 		if hasToken(arg) && !strings.Contains(strings.TrimRight(arg, "="), "=") && !strings.Contains(arg, "://") {
@@ -107,49 +71,75 @@ func (m *Masker) LearnArguments(args []string) {
 	}
 }
 
-// LearnInput remembers the lines of a program's input that look like a token or a chosen password.
-func (m *Masker) LearnInput(lines []string) {
-	m.LearnArguments(lines)
-	for _, line := range lines {
-		if chosen.MatchString(line) && !isMemberID(line) && !strings.Contains(line, " ") {
-			m.LearnSecret("", line)
+// LearnSecret remembers a value that the user passed as a secret, whether or not it looks like one. name is the variable that
+// holds it, or "" for a line of input. A value that may matter when the drill is evaluated is masked only in NAME=VALUE.
+func (m *Masker) LearnSecret(name, value string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for line := range strings.Lines(value) { // output is masked line by line
+		line = strings.TrimSpace(line)
+		if name == "" || !commandPhrase.MatchString(line) {
+			m.remember(secret{text: line})
+		}
+		for _, before := range []string{name + "=", name + "='", name + `="`} {
+			if name != "" && line != "" {
+				m.found = true
+				m.known = append(m.known, secret{text: before + line, visible: len(before), isWord: true})
+			}
 		}
 	}
 }
 
-func isMemberID(word string) bool {
-	return len(word) <= memberIDLength && hexadecimal.MatchString(word)
+// LearnVariables remembers the secrets among variables, given as NAME=VALUE. A value is secret if Redact would replace it in a
+// file, or would report it as suspect because of its context or name. It is also secret if a previously learned script uses the
+// variable as a password.
+func (m *Masker) LearnVariables(env []string) {
+	for _, pair := range env {
+		name, value, _ := strings.Cut(pair, "=")
+		assignment := name + "='" + strings.ReplaceAll(value, "'", "") + "'"
+		masked := m.replaceSpans(assignment, m.learn(assignment))
+		isPartlyMasked := masked != assignment && masked != name+"='"+mask+"'" // the password in a URL or a login
+		f := newFile("", assignment)
+		isSecret := len(f.replaceable(slices.Concat(f.secrets()))) > 0 || (isDoubtfulName(name) && len(f.suspectLines(nil)) > 0)
+
+		m.mu.Lock()
+		if isSecret && !isPartlyMasked {
+			m.learnVariable(name, whole)
+		}
+		if max(meaningOf(name).kind, m.variables[name]) == whole || (hasToken(value) && !publicName.MatchString(name)) {
+			m.remember(secret{text: value})
+		}
+		m.mu.Unlock()
+	}
 }
 
-// learn remembers the secrets in a script, and the variables that hold its passwords. It returns the spans to mask.
+// Learn remembers the passwords in a command or a script, and the variables that hold them.
+func (m *Masker) Learn(script string) { m.learn(script) }
+
+// learn is Learn, and returns the spans to mask.
 func (m *Masker) learn(script string) []span {
-	m.found = m.found || hasPrivateKey(script)
-	f := m.fragment(script)
-	for _, s := range (&search{file: f}).values() {
-		if !f.isInMessage(s) {
-			m.learnPassword(f.value(s), s.kind)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	f := m.withVariables(newFileIn(fragment, "", script))
+	for _, s := range slices.DeleteFunc((&search{file: f}).values(), f.isInMessage) {
+		value := f.value(s)
+		if name, fallback := variableIn(value); name != "" {
+			m.learnVariable(name, s.kind)
+			value = fallback
+			if s.kind != whole {
+				_, value, _ = strings.Cut(value, ":")
+			}
+		}
+		value, _, _ = strings.Cut(value, `\n`) // the value may be a printf format
+		if !computed.MatchString(value) && !isDeepPath(value) && !strings.Contains(value, mask) {
+			m.remember(secret{text: value})
 		}
 	}
 
-	f = m.withContext(f)
+	f = m.withVariables(f)
 	literals := f.literalSecrets()
 	m.learnLiterals(f, literals)
 	return f.toMask(literals)
-}
-
-// learnPassword remembers a password, or the variable that holds it and the variable's default.
-func (m *Masker) learnPassword(value string, k kind) {
-	if name, fallback := variableIn(value); name != "" {
-		m.learnVariable(name, k)
-		value = fallback
-		if k != whole {
-			_, value, _ = strings.Cut(value, ":")
-		}
-	}
-	value, _, _ = strings.Cut(value, `\n`) // the value may be a printf format
-	if !computed.MatchString(value) {
-		m.learnValue(value)
-	}
 }
 
 func (m *Masker) learnVariable(name string, k kind) {
@@ -161,67 +151,32 @@ func (m *Masker) learnVariable(name string, k kind) {
 	}
 }
 
-// kindOf returns the kind of a variable's value, by its name or by its use.
-func (m *Masker) kindOf(name string) kind { return max(meaningOf(name).kind, m.variables[name]) }
-
-func (m *Masker) learnValue(value string) {
-	if !isDeepPath(value) && !strings.Contains(value, mask) {
-		m.remember(secret{text: value})
-	}
-}
-
-// learnLiterals remembers the values of spans, except for those that may be words of a sentence.
+// learnLiterals remembers the values of spans, except for those that may be words of a sentence. It does not mask the server of a
+// URL, which explains why a command has failed.
 func (m *Masker) learnLiterals(f file, spans []span) {
 	for _, s := range spans {
-		value := f.value(s)
-		if f.isFirstOfWords(s) || (document.MatchString(f.path) && wordOrNumber.MatchString(strings.Trim(value, "`<>.,"))) {
+		if f.isFirstOfWords(s) || (document.MatchString(f.path) && wordOrNumber.MatchString(strings.Trim(f.value(s), "`<>.,"))) {
 			continue
 		}
-		for line := range strings.Lines(value) { // output is masked line by line
-			m.learnLiteral(line)
-			if beforeComment, _, ok := strings.Cut(line, " #"); ok {
-				m.learnLiteral(beforeComment)
+		for line := range strings.Lines(f.value(s)) { // output is masked line by line
+			value, _, _ := strings.Cut(strings.TrimSpace(line), " #")
+			m.found = m.found || (letter.MatchString(value) && value != Redacted && !strings.Contains(value, mask))
+			literal := secret{text: value, isWord: wordOrNumber.MatchString(value)}
+			if start := server.FindString(value); start != value && randomLength(start) == 0 {
+				literal.visible = len(start)
+			}
+			if !commandPhrase.MatchString(value) && !strings.Contains(value, mask) {
+				m.remember(literal)
 			}
 		}
 	}
 }
 
-// learnLiteral remembers a value that is written in a file or a script. It does not mask the server of a URL, which explains why
-// a command has failed.
-func (m *Masker) learnLiteral(value string) {
-	value = strings.TrimSpace(value)
-	m.found = m.found || (letter.MatchString(value) && value != Redacted && !strings.Contains(value, mask))
-	if isCommandPhrase(value) || strings.Contains(value, mask) {
-		return
-	}
-	s := secret{text: value, isWord: wordOrNumber.MatchString(value)}
-	if start := server.FindString(value); start != value && randomLength(start) == 0 {
-		s.visible = len(start)
-	}
-	m.remember(s)
-}
-
-// minMasked is the length in bytes of the shortest value that is masked without its context.
-const minMasked = 4
-
 // remember adds a value to those that are masked wherever they appear, unless a drill may be evaluated by it.
 func (m *Masker) remember(s secret) {
-	isEvaluated := affectsEvaluation(s.text)
-	if len(s.text) < minLearned {
-		isEvaluated = len(s.text) < minMasked || allowlist.IsCommon(s.text) || shortName.MatchString(s.text) || computed.MatchString(s.text)
-		s.isWord = true
-	}
-	if !isEvaluated && !m.isPublic(s.text) && !strings.Contains(s.text, argQuote) {
+	isPublic := slices.ContainsFunc(m.Visible, func(name string) bool { return strings.Contains(name, s.text) })
+	if !affectsEvaluation(s.text) && !isPublic && !strings.Contains(s.text, argQuote) && !slices.Contains(m.known, s) {
 		m.found = true
-		m.known.add(s)
+		m.known = append(m.known, s)
 	}
-}
-
-func hasPrivateKey(text string) bool {
-	hasCue := strings.Contains(text, "PRIVATE KEY") || strings.Contains(text, "AGE-SECRET-KEY-") || strings.Contains(text, "LS0tLS1CRUdJT")
-	return hasCue && privateKey.MatchString(text)
-}
-
-func (m *Masker) isPublic(value string) bool {
-	return slices.ContainsFunc(m.public, func(name string) bool { return strings.Contains(name, value) })
 }

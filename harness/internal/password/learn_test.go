@@ -47,7 +47,6 @@ func TestSecretsOfAFileAreMaskedEverywhere(t *testing.T) {
 		"an inventory":       {"hosts", "m1 ansible_become_pass=Winter24 port=22", "«Winter24» port=22"},
 		"the server remains": {".env", "WEBHOOK=https://chat.example/a/b", "https://chat.example/«a/b»: cannot resolve chat.example"},
 		"a word":             {".env", "PASSWORD=config", "«config», configuration, kubeconfig"},
-		"short":              {".env", "PASSWORD=pw123\nAPI_KEY=x!Kp", "«pw123» «x!Kp» pw1234"},
 		"short and ordinary": {".env", "PASSWORD=root\nA_PW=2379\nB_PW=etcd1", "root@etcd1:2379"},
 		"a host":             {".env", "PASSWORD=master", "ssh master-1"},
 		"a unit":             {".env", "PASSWORD=etcd-backup", "systemctl start etcd-backup"},
@@ -55,7 +54,7 @@ func TestSecretsOfAFileAreMaskedEverywhere(t *testing.T) {
 		"an imported file":   {".env", "PASSWORD=REDACTED", "replace REDACTED"},
 	} {
 		var m Masker
-		m.KeepVisible("master-1")
+		m.Visible = []string{"master-1"}
 		m.LearnFile(c.path, madeUp.Replace(c.file))
 		if got, want := m.Known(unmark.Replace(c.marked)), markedSecret.ReplaceAllString(c.marked, mask); got != want {
 			t.Errorf("%s: got %q, want %q", name, got, want)

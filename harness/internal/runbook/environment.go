@@ -102,14 +102,20 @@ func (r *Runbook) LearnGivenValues(m *password.Masker, mayBeSecret func(value st
 func (o Options) LearnSecrets(m *password.Masker, source string) {
 	m.LearnScript(source, o.Args)
 	m.LearnVariables(o.Env)
-	m.LearnInput(o.Input)
+	m.LearnArguments(o.Input)
+	LearnValues(m, nil, slices.DeleteFunc(slices.Clone(o.Input), func(line string) bool { return !isPassword(line) }))
 	for name, value := range o.Set {
-		m.LearnSetting(strings.Trim(name, "<>{}$"), value)
+		m.LearnFile("", strings.Trim(name, "<>{}$")+"='"+strings.ReplaceAll(value, "'", "")+"'")
 		m.LearnArguments([]string{value})
 	}
 	if o.MaskValues {
 		LearnValues(m, o.Env, o.Input)
 	}
+}
+
+// isPassword reports whether a line of input looks like a password, and unlike the ID of a member.
+func isPassword(line string) bool {
+	return password.LooksSecret(line) && !strings.Contains(line, " ") && strings.Trim(line, "0123456789abcdef") != ""
 }
 
 // LearnValues tells a masker that these variables, given as NAME=VALUE, and these lines of input are secret.

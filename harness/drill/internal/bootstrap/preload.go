@@ -15,9 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/observe"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot"
@@ -91,7 +91,7 @@ func (c *Cluster) restore(ctx context.Context, h harness.Host) error {
 		return err
 	}
 	if out.ExitCode != 0 {
-		printed := withhold.Error(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // etcdutl quotes data that it cannot read
+		printed := record.WithholdInError(errors.New(out.Stderr), c.Site.Recorder.Output.EtcdLog) // etcdutl quotes data that it cannot read
 		return fmt.Errorf("create the data directory on %s with %s: exit status %d: %w", h.Name(), hosts.Etcdutl(), out.ExitCode, printed)
 	}
 	return c.Site.GiveToEtcd(ctx, h, at.Dir, at.WAL)

@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -58,7 +57,6 @@ func TestWithholdingAndMaskingChangeNoVerdictOrCause(t *testing.T) {
 			}
 			// A secret may be a part of the runbook's name, or of the command at fault, so the place can change.
 			expectSame("masking common secrets", finished(*ev, likelySecrets(ev)...))
-			expectSame("masking all short words", withShortWordsMasked(t, *ev))
 		})
 	}
 }
@@ -74,26 +72,6 @@ func likelySecrets(ev *harness.Evidence) []string {
 		secrets = append(secrets, backup.Name)
 	}
 	return secrets
-}
-
-var shortWord = regexp.MustCompile(`\b[A-Za-z]{2,5}\b`)
-
-// withShortWordsMasked returns evidence as a drill stores it for which every short word of that evidence is a password.
-func withShortWordsMasked(t *testing.T, ev harness.Evidence) *harness.Evidence {
-	t.Helper()
-	text, err := json.Marshal(ev)
-	if err != nil {
-		t.Fatal(err)
-	}
-	short := shortWord.FindAllString(string(text), -1)
-	slices.Sort(short)
-
-	var r Recorder
-	for _, word := range slices.Compact(short) {
-		r.Passwords.LearnSetting("PASSWORD", word)
-	}
-	r.maskEvidence(&ev)
-	return &ev
 }
 
 func without(list, others []string) []string {

@@ -3,6 +3,8 @@ package record
 import (
 	"io"
 	"os"
+	"strconv"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
@@ -25,4 +27,19 @@ func (l *withheldLog) Write(p []byte) (int, error) {
 
 	_, err := io.WriteString(l.stored, l.filter.EtcdLog(string(p)))
 	return len(p), err
+}
+
+// learnFromEntry learns what etcd's tools and the results may repeat: the IDs of members and clusters, and etcd's last words.
+func learnFromEntry(f *withhold.Filter, line string) {
+	for _, start := range []string{`{"level":"fatal"`, `{"level":"panic"`, "panic: "} {
+		if strings.HasPrefix(line, start) {
+			f.LearnFact(line)
+		}
+	}
+	for _, rest := range strings.Split(line, `-id":"`)[1:] {
+		hex, _, _ := strings.Cut(rest, `"`)
+		if id, err := strconv.ParseUint(hex, 16, 64); err == nil {
+			f.LearnFact(hex + " " + strconv.FormatUint(id, 10))
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
+	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
@@ -132,5 +133,21 @@ func TestWithholdingKeepsWhetherALimitationExplainsAFailure(t *testing.T) {
 		if got := stored.WasHindered(ev); got != want {
 			t.Errorf("got %t for the term %s, want %t", got, term, want)
 		}
+	}
+}
+
+func TestTheIDsInEtcdsLogAreShown(t *testing.T) {
+	r := &Recorder{Output: withhold.ForSecrets(time.Now())}
+	r.maskLog(`{"level":"info","ts":"2027-01-08T09:00:00Z","msg":"added member","added-peer-id":"8e9e05c52164694d"}` + "\n")
+	if got, want := r.Output.Text("8e9e05c52164694d 7e9e05c52164694d"), "8e9e05c52164694d [withheld-"; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want the prefix %q", got, want)
+	}
+}
+
+func TestFilteredErrorKeepsItsCauseAndHint(t *testing.T) {
+	cause := errors.New("cannot decrypt hunter2")
+	err := WithholdInError(hint.Add(cause, "consult somebody"), withhold.New().Text)
+	if want := "] (" + withhold.Note + ")\nhint: consult somebody"; !strings.HasSuffix(err.Error(), want) || !errors.Is(err, cause) {
+		t.Errorf("got %q, want %q with its cause", err, want)
 	}
 }

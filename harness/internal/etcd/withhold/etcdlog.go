@@ -36,7 +36,6 @@ func (f *Filter) EtcdLog(log string) string {
 	for line := range strings.Lines(log) {
 		switch quotesInput := strings.Contains(line, "environment variable") || strings.Contains(line, `"args":`); {
 		case f.strict == nil && !quotesInput && ownLine.MatchString(line):
-			f.learnFromEntry(line)
 			out.WriteString(line)
 		case strings.HasPrefix(line, `{"level":`) && json.Valid([]byte(line)):
 			out.WriteString(jsonString.ReplaceAllStringFunc(line, f.logField))
@@ -45,21 +44,6 @@ func (f *Filter) EtcdLog(log string) string {
 		}
 	}
 	return out.String()
-}
-
-// learnFromEntry learns what etcd's tools and the results may repeat: the IDs of members and clusters, and etcd's last words.
-func (f *Filter) learnFromEntry(line string) {
-	for _, start := range []string{`{"level":"fatal"`, `{"level":"panic"`, "panic: "} {
-		if strings.HasPrefix(line, start) {
-			f.LearnFact(line)
-		}
-	}
-	for _, rest := range strings.Split(line, `-id":"`)[1:] {
-		hex, _, _ := strings.Cut(rest, `"`)
-		if id, err := strconv.ParseUint(hex, 16, 64); err == nil {
-			f.LearnFact(hex + " " + strconv.FormatUint(id, 10))
-		}
-	}
 }
 
 // logField filters a match of jsonString.

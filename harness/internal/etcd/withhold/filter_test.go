@@ -4,13 +4,11 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 )
 
@@ -119,14 +117,6 @@ func TestExitOfEtcdIsFilteredWhereItIsQuotedAndNeverLearned(t *testing.T) {
 		if shortened(got) != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-	}
-}
-
-func TestFilteredErrorKeepsItsCauseAndHint(t *testing.T) {
-	cause := errors.New("cannot decrypt hunter2")
-	err := withhold.Error(hint.Add(cause, "consult somebody"), withhold.New().Text)
-	if want := "cannot decrypt # (" + withhold.Note + ")\nhint: consult somebody"; shortened(err.Error()) != want || !errors.Is(err, cause) {
-		t.Errorf("got %q, want %q with its cause", err, want)
 	}
 }
 

@@ -126,19 +126,6 @@ func TestOnlyTheUnknownPartOfAWordIsWithheld(t *testing.T) {
 	}
 }
 
-func TestAFileGivesItsCodeAndPathsButNotItsValues(t *testing.T) {
-	f := newDrillFilter()
-	mask := func(code string) string { return strings.ReplaceAll(code, "PASSWORD=elaborate", "PASSWORD=***") }
-	f.LearnFile("SEAL=fortunately\nPIN=tiger\nSPOOL=/srv/qspool/restores\nHOOK=https://hooks.zorbchat.com/T0AAB7Q\nNAS_HOST=zorbnas01\n", mask)
-	f.LearnFile("db-1 store_key=literally\n", mask)
-	f.LearnFile("#!/bin/sh\nZONE=xyzzyplugh\nwombat() {\n  local room=dUStPKR0CsTy4Qwb8D tries=${QRETRIES:-5} PASSWORD=elaborate\n}\n", mask)
-	expectWithheld(t, f.Text,
-		"SEAL=«fortunately» «tiger» «literally» «elaborate» «xyzzyplugh»",
-		"/srv/qspool/restores/a.db zorbnas01 https://hooks.zorbchat.com/«T0AAB7Q»",
-		"wombat room=«dUStPKR0CsTy4Qwb8D» tries=${QRETRIES:-5}",
-	)
-}
-
 func TestEtcdsOwnLogStaysReadable(t *testing.T) {
 	f := newDrillFilter()
 	expectWithheld(t, f.EtcdLog,
@@ -147,7 +134,6 @@ func TestEtcdsOwnLogStaysReadable(t *testing.T) {
 		`{"level":"warn","ts":"2027-01-08T09:00:00Z","msg":"unrecognized environment variable","environment-variable":"ETCD_KEY=«zJr4i0B3JrTA»"}`,
 		"+ export TOKEN=«zJr4i0B3JrTA»",
 	)
-	expectWithheld(t, f.Text, "Member 8e9e05c52164694d added, not «7e9e05c52164694d»")
 }
 
 // output has a log, a table and secrets.

@@ -20,22 +20,18 @@ type List struct {
 	added map[string]bool
 }
 
-// usual returns the words that each List has.
+// usual returns the words that each List has: usualWords, and those in the errors of system calls.
 var usual = sync.OnceValue(func() map[string]bool {
 	words := map[string]bool{}
-	for word := range strings.FieldsFuncSeq(usualWords+" "+strings.Join(systemErrors(), " "), isSeparator) {
+	text := usualWords
+	const last = 132 // ERFKILL of Linux
+	for errno := syscall.Errno(1); errno <= last; errno++ {
+		text += " " + errno.Error()
+	}
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
 		words[normalized(word)] = true
 	}
 	return words
-})
-
-// systemErrors returns Go's texts for the errors of system calls, such as "cannot allocate memory".
-var systemErrors = sync.OnceValue(func() (texts []string) {
-	const last = 132 // ERFKILL of Linux
-	for errno := syscall.Errno(1); errno <= last; errno++ {
-		texts = append(texts, strings.ToLower(errno.Error()))
-	}
-	return texts
 })
 
 // Add adds the words of texts.

@@ -13,28 +13,18 @@ func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 
 	var out strings.Builder
 	written := 0
-	for end := 0; end < len(text); {
+	for end := 0; end < len(text); end++ {
 		start := end
-		for end < len(text) && isLower(text[end]) {
-			end++
-		}
-		word := text[start:end]
-		for end < len(text) && classes[text[end]] != blank {
+		for end < len(text) && (text[end] > ' ' || text[end] == '\x1b') {
 			end++
 		}
 		field := text[start:end]
-		end++
-		isPlain := len(word) == len(field) && ((len(word) < minUnknown && !v.deniesShort) || v.words[word] >= common) // only for speed
-		if len(field) < minDenied || isPlain || !v.hides(field) {
+		if len(field) < minDenied || (wordLength(field) == len(field) && v.words[field] >= common) || !v.hides(field) {
 			continue
 		}
 
-		if written == 0 {
-			out.Grow(len(text))
-		}
 		for g := (gap{}); g.next < len(field); {
 			g = v.nextGap(field, g)
-			g.keepEnds(field)
 			if g.hasWord || g.unknown > 1 {
 				out.WriteString(text[written : start+g.from])
 				out.WriteString(placeholderFor(field[g.from:g.to]))
@@ -57,19 +47,12 @@ func (v *Vocabulary) hides(field string) bool {
 			return false
 		}
 		g = v.nextGap(field, g)
-		if g.unknown > 0 {
-			g.keepEnds(field)
-		}
 	}
-	return !v.fields[unquoted(field)] && !isRuler(field)
+	isRuler := strings.Trim(field, "-+|") == "" || (!isWordByte[field[0]] && strings.Trim(field, field[:1]) == "")
+	return !isRuler && !v.fields[unquoted(field)]
 }
 
-// isRuler reports whether a field is a line of a table or under a heading.
-func isRuler(field string) bool {
-	return strings.Trim(field, "-+|") == "" || (classes[field[0]] == symbol && strings.Trim(field, field[:1]) == "")
-}
-
-// gap is the text between two anchors or the ends of a field, without the punctuation that belongs to them.
+// gap is the text between two anchors or the ends of a field, without their punctuation.
 type gap struct {
 	from, to  int
 	unknown   int  // its unknown characters
@@ -78,83 +61,56 @@ type gap struct {
 	allowance int  // of that anchor
 }
 
-// keepEnds leaves up to two quotes, brackets or commas at each end of a field out of a gap, because they are rarely a part of the value.
-func (g *gap) keepEnds(field string) {
-	const most = 2
-	if g.from == 0 {
-		g.from = min(most, g.to-len(strings.TrimLeft(field[:g.to], `"'([{`)))
-		g.unknown -= g.from
-	}
-	if g.to == len(field) {
-		n := min(most, g.to-g.from-len(strings.TrimRight(field[g.from:], `"')]},:;.`)))
-		g.to -= n
-		g.unknown -= n
-	}
-}
-
 // nextGap returns the gap that follows another one, or the first gap for the zero value.
 func (v *Vocabulary) nextGap(field string, last gap) gap {
 	g := gap{from: last.next, to: last.next, next: len(field)}
-	hasNumber := false
-	var before token
-	for g.to < len(field) {
+	var first, final string // the symbols with which the gap begins and ends
+	for hasNumber := false; g.to < len(field); {
 		t := v.tokenAt(field, g.to)
-		switch t.kind {
-		case anchor:
+		if t.allowance > 0 {
 			g.next = g.to + t.length
 			g.allowance = t.allowance
-			if before.kind == symbols && g.from < g.to {
-				n := v.punctuation(field[max(g.from, g.to-before.length):g.to], t.allowance, true)
-				g.to -= n
-				g.unknown -= n
-			}
-			return g
-		case symbols:
-			g.unknown += t.length
-			if g.to == last.next {
-				n := v.punctuation(field[g.to:g.to+t.length], last.allowance, false)
-				g.from += n
-				g.unknown -= n
-			}
-		case number: // several numbers may be the groups of a secret
-			if hasNumber {
-				g.unknown += t.length
-			}
-			hasNumber = true
-		case unknownWord:
-			g.unknown += t.length
-			g.hasWord = true
-		case deniedWord:
-			g.unknown += minUnknown
-			g.hasWord = true
-		case shortWord:
+			break
 		}
-		before = t
+		final = ""
+		switch b := field[g.to]; {
+		case !isWordByte[b]:
+			final = field[g.to : g.to+t.length]
+			if g.to == g.from {
+				first = final
+			}
+		case t.unknown > 0:
+			g.hasWord = true
+		case isDigit(b) && hasNumber: // several numbers may be the groups of a secret
+			t.unknown = t.length
+		case isDigit(b):
+			hasNumber = true
+		}
+		g.unknown += t.unknown
 		g.to += t.length
 	}
+
+	before := v.punctuation(first, last.allowance, `"'([{`, strings.TrimLeft)
+	after := min(v.punctuation(final, g.allowance, `"')]},:;.`, strings.TrimRight), g.to-g.from-before)
+	g.from += before
+	g.to -= after
+	g.unknown -= before + after
 	return g
 }
 
-// usualPunctuation has the symbols of paths, URLs, flags, lists and JSON.
-const usualPunctuation = `/-_.:=,"'\()[]{}`
-
-// punctuation returns how many bytes at the start or the end of a run of symbols belong to the anchor there.
-func (v *Vocabulary) punctuation(run string, allowance int, atEnd bool) (n int) {
-	for n < min(len(run), allowance) {
-		at := n
-		if atEnd {
-			at = len(run) - 1 - n
-		}
-		if strings.IndexByte(usualPunctuation, run[at]) < 0 {
-			break
-		}
-		n++
-	}
-	if allowance > 1 && (run == `":"` || run == `","` || run == ".(*") {
+// punctuation returns how many symbols of a run belong to the anchor next to it. At the end of a field, there is no allowance, and
+// it counts up to two of the enclosing symbols instead.
+func (v *Vocabulary) punctuation(run string, allowance int, enclosing string, trim func(text, symbols string) string) int {
+	const usualPunctuation = `/-_.:=,"'\()[]{}`
+	switch {
+	case run == "":
+		return 0
+	case len(run) == 1 && allowance > 0 && strings.IndexByte(usualPunctuation, run[0]) >= 0: // only for speed
+		return 1
+	case allowance == 0:
+		return min(2, len(run)-len(trim(run, enclosing)))
+	case allowance > 1 && len(run) > 2 && v.fields[unquoted(run)]:
 		return len(run)
 	}
-	if allowance > 1 && len(run) > max(n, 2) && v.fields[unquoted(run)] {
-		return len(run)
-	}
-	return n
+	return min(allowance, len(run)-len(trim(run, usualPunctuation)))
 }

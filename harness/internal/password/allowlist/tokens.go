@@ -1,70 +1,61 @@
 package allowlist
 
 import (
+	"net/netip"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 )
 
-// class is the role of a byte.
-type class uint8
+// wideSymbol is the first of the three bytes of Unicode's punctuation, arrows and boxes.
+const wideSymbol = 0xe2
 
-const (
-	symbol class = iota
-	blank
-	inWord // also each byte of a character beyond ASCII, until wordLength has decoded it
-)
-
-const escape = '\x1b'
-
-var classes = func() (classes [256]class) {
-	for b := range classes {
-		switch {
-		case b <= ' ' && b != escape:
-			classes[b] = blank
-		case b >= utf8.RuneSelf || isWordRune(rune(b)):
-			classes[b] = inWord
-		}
+var isWordByte = func() (is [256]bool) {
+	for b := range is {
+		is[b] = isDigit(byte(b)) || isUpper(byte(b)) || isLower(byte(b)) || (b >= 0x80 && b != wideSymbol)
 	}
-	return classes
+	return is
 }()
 
+func isDigit(b byte) bool  { return '0' <= b && b <= '9' }
 func isUpper(b byte) bool  { return 'A' <= b && b <= 'Z' }
 func isLower(b byte) bool  { return 'a' <= b && b <= 'z' }
 func isJoiner(r rune) bool { return r == '-' || r == '_' || r == '.' }
+func isSymbol(r rune) bool { return (r < 0x80 && !isWordByte[r]) || ('\u2000' <= r && r < '\u3000') }
 
-// isWordRune is true for all but the symbols of ASCII, and Unicode's punctuation, arrows and boxes.
-func isWordRune(r rune) bool {
-	return unicode.IsLetter(r) || unicode.IsDigit(r) || (r >= utf8.RuneSelf && (r < '\u2000' || r > '\u2bff'))
+func digitsIn(text string) (n int) {
+	for n < len(text) && isDigit(text[n]) {
+		n++
+	}
+	return n
 }
 
-// token is a part of the text between two blanks.
+func wordLength(text string) (n int) {
+	for n < len(text) && isWordByte[text[n]] {
+		n++
+	}
+	return n
+}
+
+// token is a part of the text between two blanks: a word, a number or a run of symbols.
 type token struct {
-	kind   tokenKind
-	length int
-	// allowance is how many symbols on each side of an anchor count as its punctuation. It grows with the length, because a short
-	// word also occurs in random text.
+	length, unknown int // in bytes
+	// allowance is positive for an anchor, which stays even next to a secret. That many symbols on each side may be its
+	// punctuation. It grows with the length, because a short word also occurs in random text.
 	allowance int
 }
-
-type tokenKind uint8
-
-const (
-	unknownWord tokenKind = iota
-	deniedWord
-	symbols
-	shortWord // a known word of two letters
-	number    // of at most five digits, perhaps with a unit
-	anchor    // a known word, a time or an address, which stays even next to a secret
-)
 
 const (
 	minAnchor    = 3 // bytes
 	maxAllowance = 5
+	maxDigits    = 5   // of a number that is shown without being known
 	ellipsis     = "…" // marks where a text was cut
 )
 
-func anchorOf(length int) token { return token{anchor, length, min(length-2, maxAllowance)} }
+func anchor(length int, s standing) token {
+	if s == name {
+		return token{length: length, allowance: maxAllowance}
+	}
+	return token{length: length, allowance: min(max(1, length-2), maxAllowance)}
+}
 
 // tokenAt returns the token that begins at an offset.
 func (v *Vocabulary) tokenAt(field string, at int) token {
@@ -73,125 +64,84 @@ func (v *Vocabulary) tokenAt(field string, at int) token {
 	if n == 0 {
 		return symbolsIn(text)
 	}
-	if text[0] == 'v' && n > 1 {
-		if version := 1 + dottedLength(text[1:]); version > 1 && wordLength(text[version:]) == 0 {
-			return anchorOf(version)
-		}
+	if length := v.formLength(text, n); length > 0 {
+		return anchor(length, added)
 	}
-	if text[0] <= '9' {
-		if t, ok := v.numberIn(text); ok {
-			return t
-		}
-	}
-	if n < len(text) {
-		if t, ok := v.nameIn(text, n); ok {
-			return t
-		}
+	if length, s := v.nameIn(text, n); s >= common {
+		return anchor(length, s)
 	}
 
 	word := text[:n]
-	switch s := v.standingOf(word); {
-	case s == denied:
-		return token{kind: deniedWord, length: n}
-	case s == name:
-		return token{anchor, n, maxAllowance}
-	case s != absent && n >= minAnchor, v.isCamelCase(word), isTemporaryName(field[:at], word):
-		return anchorOf(n)
-	case s != absent && n == 2 && !isUpper(word[0]):
-		return token{kind: shortWord, length: n}
-	case n >= minAnchor && strings.HasPrefix(text[n:], ellipsis) && v.hasPart(word, strings.HasPrefix),
-		n >= minAnchor && strings.HasSuffix(field[:at], ellipsis) && v.hasPart(word, strings.HasSuffix):
-		return anchorOf(n)
-	}
-	if n >= minAnchor && n < minUnknown && strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != word && strings.ToUpper(word) != word {
-		return token{kind: deniedWord, length: n} // a part of a chosen password, as in Zq7-Winter
-	}
-	return token{kind: unknownWord, length: n}
-}
-
-// wordLength returns the length of the letters and digits with which a text begins.
-func wordLength(text string) (n int) {
-	for n < len(text) && classes[text[n]] == inWord {
-		size := 1
-		if text[n] >= utf8.RuneSelf {
-			var r rune
-			r, size = utf8.DecodeRuneInString(text[n:])
-			if !isWordRune(r) {
-				break
-			}
+	s := v.standingOf(word)
+	if isDigit(word[0]) && (s < added || n < minDenied) {
+		if length := quantity.lengthIn(text); length > maxDigits && wordLength(text[length:]) == 0 {
+			return anchor(length, added)
+		} else if length >= n && wordLength(text[length:]) == 0 {
+			return token{length: length}
 		}
-		n += size
 	}
-	return n
+	switch {
+	case s == name, s >= common && n >= minAnchor, s == absent && (v.isCamelCase(word) || v.isCut(field[:at], word, text[n:])):
+		return anchor(n, s)
+	case s >= common && n == 2 && !isUpper(word[0]):
+		return token{length: n}
+	case s == denied, n >= minAnchor && strings.ContainsAny(word, "0123456789") && strings.ToLower(word) != word && strings.ToUpper(word) != word:
+		return token{length: n, unknown: max(n, minUnknown)} // also a part of a chosen password, as in Zq7-Winter
+	}
+	return token{length: n, unknown: n}
 }
 
 // symbolsIn returns the token of a text that does not begin with a word.
 func symbolsIn(text string) token {
-	if n := markLength(text); n > 0 {
-		return token{anchor, n, min(n-1, maxAllowance)}
+	for n := range len(text) {
+		mark := 0
+		switch text[n] {
+		case wideSymbol:
+			mark = min(len(ellipsis), len(text)-n)
+		case '[', '*', '\\', '\x1b':
+			mark = marks.lengthIn(text[n:])
+		}
+		if n == 0 && mark > 0 {
+			return anchor(mark, added)
+		}
+		if mark > 0 || isWordByte[text[n]] {
+			return token{length: n, unknown: n}
+		}
 	}
-	n := 1
-	for n < len(text) && classes[text[n]] == symbol && markLength(text[n:]) == 0 {
-		n++
-	}
-	return token{kind: symbols, length: n}
+	return token{length: len(text), unknown: len(text)}
 }
 
-// markLength returns the length of what begins a text, if that is a placeholder, a mask, a terminal's colour, an escaped line break
-// or a symbol beyond ASCII.
-func markLength(text string) int {
-	switch b := text[0]; {
-	case b == '[' && strings.HasPrefix(text, "[withheld-") && hasShape(text[len("[withheld-"):], "hhhhhh]"):
-		return len("[withheld-hhhhhh]")
-	case b == '*' && strings.HasPrefix(text, "***"):
-		return len("***")
-	case b == '\\' && len(text) > 1 && strings.IndexByte("nrt", text[1]) >= 0:
-		return len(`\n`)
-	case b == escape && strings.HasPrefix(text[1:], "["):
-		return min(len(text), len(text)-len(strings.TrimLeft(text[2:], "0123456789;"))+1)
-	case b >= utf8.RuneSelf:
-		_, size := utf8.DecodeRuneInString(text)
-		return size
+// formLength returns the length of the time, version or address with which a text begins, or 0. word is that of its first word.
+func (v *Vocabulary) formLength(text string, word int) int {
+	if word <= 4 && strings.HasPrefix(text[word:], ":") && strings.Contains(text[:min(len(text), maxWord)], "::") { // other groups may be a key
+		address := text[:len(text)-len(strings.TrimLeft(text, "0123456789abcdef:"))]
+		if _, err := netip.ParseAddr(address); err == nil && strings.Contains(address, "::") {
+			return len(address)
+		}
+	}
+	isAlone := word == len(text) || strings.IndexByte("-/:.", text[word]) < 0
+	if (!isDigit(text[0]) && (isAlone || word > len("tmp"))) || (isAlone && word <= minUnknown && digitsIn(text) == word) { // only for speed
+		return 0
+	}
+	for _, f := range v.forms {
+		if n := f.lengthIn(text); n > 0 && wordLength(text[n:]) == 0 {
+			return n
+		}
 	}
 	return 0
 }
 
-// nameIn returns the known name of several words with which a text begins. first is the length of its first word.
-func (v *Vocabulary) nameIn(text string, first int) (t token, ok bool) {
-	if text[first] == ':' && first <= 4 {
-		return addressIn(text)
+// nameIn looks up the name of several words with which a text begins, and then its part before the first dot.
+func (v *Vocabulary) nameIn(text string, word int) (length int, s standing) {
+	for length = word; length < min(len(text)-1, maxWord) && isJoiner(rune(text[length])) && isWordByte[text[length+1]]; {
+		length += 1 + wordLength(text[length+1:])
 	}
-	end, label := first, 0
-	for end < min(len(text)-1, maxWord) && isJoiner(rune(text[end])) {
-		if text[end] == '.' && label == 0 {
-			label = end
-		}
-		rest := strings.TrimPrefix(text[end+1:], "-")
-		n := wordLength(rest)
-		if n == 0 {
-			break
-		}
-		end = len(text) - len(rest) + n
-	}
-	for _, n := range [...]int{end, label} {
-		if n <= first || n < minDenied {
-			continue
-		}
-		switch s := v.standingOf(text[:n]); {
-		case s == name:
-			return token{anchor, n, maxAllowance}, true
-		case s >= common:
-			return anchorOf(n), true
+	for ; length > word && length >= minDenied; length = strings.IndexByte(text[:length], '.') {
+		if s := v.standingOf(text[:length]); s >= common {
+			return length, s
 		}
 	}
-	return token{}, false
-}
-
-// isTemporaryName reports whether a word is the random part of a name from mktemp, or of the ID that a starter runbook makes from
-// it. That ID is in the paths of etcd's data.
-func isTemporaryName(before, word string) bool {
-	const stamp = "99999999T999999Z-"
-	return len(word) == len("XXXXXXXXXX") && (strings.HasSuffix(before, "/tmp.") || hasShape(before[max(0, len(before)-len(stamp)):], stamp))
+	return 0, absent
 }
 
 // isCamelCase reports whether a word consists of known words, as ConnectionRefusedError does.
@@ -201,11 +151,25 @@ func (v *Vocabulary) isCamelCase(word string) bool {
 		if end < len(word) && (!isUpper(word[end]) || (isUpper(word[end-1]) && (end+1 == len(word) || !isLower(word[end+1])))) {
 			continue
 		}
-		if part := word[start:end]; len(part) == len(word) || len(part) < 2 || part[0] <= '9' || v.standingOf(part) < common {
+		if part := word[start:end]; len(part) == len(word) || len(part) < 2 || isDigit(part[0]) || v.standingOf(part) < common {
 			return false
 		}
 		longest = max(longest, end-start)
 		start = end
 	}
-	return longest >= 4
+	return longest >= minDenied
+}
+
+// isCut reports whether a word is the rest of a known one, where a long text was cut.
+func (v *Vocabulary) isCut(before, word, after string) bool {
+	if len(word) < minAnchor || (!strings.HasSuffix(before, ellipsis) && !strings.HasPrefix(after, ellipsis)) {
+		return false
+	}
+	word = strings.ToLower(word)
+	for known, s := range v.words {
+		if s >= common && (strings.HasPrefix(known, word) || strings.HasSuffix(known, word)) {
+			return true
+		}
+	}
+	return false
 }

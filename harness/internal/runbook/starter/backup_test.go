@@ -62,4 +62,3 @@ func TestTheUsersLinesInTheBackupJobStaySuspect(t *testing.T) {
 		}
 	}
 }
-

@@ -14,6 +14,7 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,6 +29,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/words"
@@ -180,7 +182,7 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 		if cmd.ProcessState.Success() {
 			return cmp.Or(l.outer.err, io.EOF)
 		}
-		printed := withoutSecrets(stderr.Tail)
+		printed := withoutSecrets(stderr.Tail, cmd.Args)
 		err := fmt.Errorf("run --decrypt-command: %v; its last line: %q", cmd.ProcessState, words.Clip(words.LastLine(printed), 300))
 		return hint.Add(cmp.Or(context.Cause(ctx), err),
 			"run the command manually with the backup as its standard input: the key may be wrong, or the backup damaged")
@@ -201,8 +203,8 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 }
 
 // withoutSecrets filters the errors of --decrypt-command, because age quotes a key that it got instead of a path.
-func withoutSecrets(printed string) string {
+func withoutSecrets(printed string, argv []string) string {
 	filter := withhold.ForSecrets(time.Now())
-	filter.LearnNames(printed)
+	filter.Learn(password.WithoutSuspects(password.Mask(strings.Join(argv, " "))))
 	return filter.Text(printed)
 }

@@ -1,4 +1,5 @@
-package password
+// Package salted keeps a checksum from confirming a guess of a password.
+package salted
 
 import (
 	"crypto/rand"
@@ -9,9 +10,9 @@ import (
 
 var salt = sync.OnceValue(rand.Text)
 
-// Salted returns a checksum that can be compared only within this process, and so cannot confirm a guess of a password in the
+// Of returns a checksum that can be compared only within this process, and so cannot confirm a guess of a password in the
 // text that it is of. It does not change "".
-func Salted(checksum string) string {
+func Of(checksum string) string {
 	if checksum == "" {
 		return ""
 	}

@@ -1,0 +1,78 @@
+package drill
+
+import (
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+)
+
+var (
+	// settingName captures the name in a line such as NAME=VALUE, NAME: VALUE or "NAME": VALUE.
+	settingName = lazyregexp.New(`^[\s{-]*(?:(?:export|readonly) +)?"?([A-Z][A-Z\d_]+|[a-z][a-z_.-]+)"? ?(?:=[^=]|: )`)
+	flagList    = lazyregexp.New(`(^|[\s"'])--[a-z]{3}`)
+	// topAssignment matches a line of a script that sets a variable outside of any function.
+	topAssignment = lazyregexp.New(`^((export|readonly|declare( +-\w+)*) +)?\w+=`)
+	// codeFile matches the text of a script, or of a file with Ansible's tasks.
+	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^- (name|hosts|block|include_\w+|import_\w+|ansible\.[\w.]+):`)
+
+	variableUse = lazyregexp.New(`\$\{?[A-Z_]+\b`)
+	// plainPath captures a path of ordinary names, also after a variable or in a bucket. The path of a web address does not match.
+	plainPath = lazyregexp.New(`(?:^|[\s="'}]|\$\w+|\w:|s3:/)((?:/[A-Z]?[a-z\d._-]+)+)/?(?:[\s"';,):]|$)`)
+	// serverName captures a host's name in a URL, under a usual domain, or in a setting that is named like a host.
+	serverName = lazyregexp.New(`://(?:[^\s/@]*@)?([a-z\d.-]+)(?::\d+)?(?:[/\s"',]|$)|` +
+		`\b([a-z\d][a-z\d.-]*\.(?:com|net|org|io|internal|local|lan|corp|example|invalid))\b|` +
+		`(?i:host|hostname|server|node|endpoint)[sS]?"? ?[=:] *["']?([a-z][a-z\d.-]*)(?:[\s"',:]|$)`)
+)
+
+// learnFile learns from one of the user's files besides the runbook. The code in a script or in Ansible's tasks is learned, except
+// for the words that look like a secret, and the passwords. Any other line may be a setting: its value is denied, and only
+// its name, its paths and its servers are learned.
+func (v vocabulary) learnFile(path, text string) {
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	if !codeFile.MatchString(text) {
+		isUnit := strings.Contains(text, "[Service]") || strings.Contains(text, "[Unit]")
+		for _, line := range lines {
+			v.learnNames(line)
+			if at := strings.IndexAny(line, "=:"); (at >= 0 || len(lines) == 1) && (!isUnit || strings.HasPrefix(line, "Environment=")) {
+				v.denyValue(line[at+1:])
+			}
+		}
+		return
+	}
+
+	for i, masked := range strings.Split(v.passwords.Source(path, strings.TrimSpace(text)), "\n") {
+		switch name := topAssignment.FindString(masked); {
+		case name != "" && !strings.Contains(masked, "$("):
+			v.learnNames(masked)
+			v.denyValue(lines[i][len(name):])
+		case masked != lines[i]:
+			v.filter.Deny(lines[i])
+			fallthrough
+		default:
+			v.filter.Learn(password.WithoutSuspects(masked))
+		}
+	}
+}
+
+// denyValue denies the value of a setting, unless it is a command or a list of flags.
+func (v vocabulary) denyValue(value string) {
+	if !flagList.MatchString(value) {
+		v.filter.Deny(value)
+	}
+}
+
+// learnNames learns the setting, the paths, the servers and the variables that a line names.
+func (v vocabulary) learnNames(line string) {
+	if !strings.ContainsAny(line, "/.=:") {
+		return
+	}
+	v.filter.Learn(variableUse.FindAllString(line, -1)...)
+	for _, pattern := range []*lazyregexp.Regexp{settingName, plainPath, serverName} {
+		for _, found := range pattern.FindAllStringSubmatch(line, -1) {
+			if name := strings.Join(found[1:], ""); !password.LooksRandom(name) {
+				v.filter.Learn(name)
+			}
+		}
+	}
+}
