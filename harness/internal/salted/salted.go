@@ -1,4 +1,3 @@
-// Package salted keeps a checksum from confirming a guess of a password.
 package salted
 
 import (

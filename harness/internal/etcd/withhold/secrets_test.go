@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"flag"
+	"fmt"
 	"math/rand/v2"
 	"net/url"
 	"regexp"
@@ -136,14 +137,22 @@ func TestEtcdsOwnLogStaysReadable(t *testing.T) {
 	)
 }
 
-// output has a log, a table and secrets.
-var output = strings.Repeat(`2027-01-05 10:00:00 etcd[812]: applied an entry of the log at index 123456 in term 7
-{"level":"info","ts":"2027-01-08T09:00:01.123456Z","caller":"snapshot/v3_snapshot.go:305","msg":"restoring snapshot","path":"/var/lib/etcd"}
-+ curl -s -m 1 -H 'Authorization: Bearer zdocJ2isAjIhKtJ0RlgLKOmx' https://db-1:2379/health
+// output returns logs, traces and errors, whose times, numbers and secrets differ in each line.
+func output() string {
+	random := rand.New(rand.NewPCG(1, 2))
+	var text strings.Builder
+	for range 200 {
+		at := time.Unix(1799398800, random.Int64N(1e12)).UTC()
+		fmt.Fprintf(&text, `%s etcd[812]: applied an entry of the log at index %d in term 7
+{"level":"info","ts":"%s","caller":"snapshot/v3_snapshot.go:305","msg":"restoring snapshot","path":"/var/lib/etcd"}
++ curl -s -m 1 -H 'Authorization: Bearer %x' https://db-1:2379/health
 ssh: connect to host k8smaster1 port 22: Connection refused
-`, 200)
+`, at.Format(time.DateTime), random.IntN(1e6), at.Format(time.RFC3339Nano), random.Uint64())
+	}
+	return text.String()
+}
 
-func TestFilteringRetainsNothing(t *testing.T) {
+func TestKnownTextNeedsNoMemory(t *testing.T) {
 	f := newDrillFilter()
 	known := strings.Repeat("/var/lib/etcd", 100_000)
 	if got := testing.AllocsPerRun(1, func() { f.Text(known) }); got > 0 {
@@ -154,12 +163,12 @@ func TestFilteringRetainsNothing(t *testing.T) {
 // BenchmarkText should report at least 50 MB/s.
 func BenchmarkText(b *testing.B) {
 	f := newDrillFilter()
-	f.Text(output)
-	b.SetBytes(100 * int64(len(output)))
+	text := output()
+	b.SetBytes(100 * int64(len(text)))
 	b.ReportAllocs()
 	for b.Loop() {
 		for range 100 {
-			f.Text(output)
+			f.Text(text)
 		}
 	}
 }

@@ -12,6 +12,7 @@ func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 	defer v.mu.RUnlock()
 
 	var out strings.Builder
+	var shown [256]string // recent fields, because output repeats itself
 	written := 0
 	for end := 0; end < len(text); end++ {
 		start := end
@@ -19,7 +20,11 @@ func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 			end++
 		}
 		field := text[start:end]
-		if len(field) < minDenied || (wordLength(field) == len(field) && v.words[field] >= common) || !v.hides(field) {
+		if len(field) < minDenied {
+			continue
+		}
+		if last := &shown[field[0]*31+field[len(field)/2]*7+field[len(field)-1]+byte(len(field))]; *last == field || !v.hides(field) {
+			*last = field
 			continue
 		}
 

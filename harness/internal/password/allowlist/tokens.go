@@ -74,9 +74,11 @@ func (v *Vocabulary) tokenAt(field string, at int) token {
 	word := text[:n]
 	s := v.standingOf(word)
 	if isDigit(word[0]) && (s < added || n < minDenied) {
-		if length := quantity.lengthIn(text); length > maxDigits && wordLength(text[length:]) == 0 {
+		switch length := quantity.lengthIn(text); {
+		case length == 0 || wordLength(text[length:]) > 0:
+		case length > maxDigits:
 			return anchor(length, added)
-		} else if length >= n && wordLength(text[length:]) == 0 {
+		default:
 			return token{length: length}
 		}
 	}

@@ -38,8 +38,11 @@ var builtIn = sync.OnceValue(func() map[string]standing {
 	return words
 })
 
-// maxWords limits the memory of a Vocabulary. Further words are not added, and so stay hidden.
-const maxWords = 200_000
+const (
+	maxWords  = 200_000 // limits the memory of a Vocabulary; further words stay hidden
+	maxWord   = 128     // bytes of the longest word that is looked up
+	minDenied = 4       // bytes of the shortest word that Deny hides
+)
 
 // Vocabulary has the common words of messages, and those that were added. It is safe for concurrent use.
 type Vocabulary struct {
@@ -84,9 +87,6 @@ func (v *Vocabulary) AddNames(hosts []string) {
 	}
 }
 
-// minDenied is the length in bytes of the shortest word that Deny hides.
-const minDenied = 4
-
 // Deny hides the words of a value even if they are short or common. That excludes numbers, and the words that were added or
 // that the checks read.
 func (v *Vocabulary) Deny(value string) {
@@ -119,9 +119,6 @@ func eachWord(text string, visit func(string)) {
 
 // unquoted removes what a shell or a message may put around a text.
 func unquoted(field string) string { return strings.Trim(field, "\"'`\\();,:") }
-
-// maxWord is the length in bytes of the longest word that is looked up.
-const maxWord = 128
 
 // standingOf looks a word up. A short one must be in lower case, in upper case or capitalised, unlike most parts of a password.
 // A name with a version, such as IPv4, is an exception.
