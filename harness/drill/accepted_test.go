@@ -11,10 +11,10 @@ import (
 
 func TestStoredEvidenceKeepsTheAcceptedHazards(t *testing.T) {
 	d := &drill{
-		opts: Options{AcceptedHazards: []string{"revisions-unique", "no-alarms"}},
+		opts: Options{AcceptedHazards: []string{"backups-spread", "no-alarms"}},
 		scenario: harness.Scenario{
 			Promises: []harness.Check{check.NoAlarms{}},
-			Hazards:  []harness.Check{check.RevisionsUnique{}, check.CachesFresh{}},
+			Hazards:  []harness.Check{check.BackupsSpread{}, check.CachesFresh{}},
 		},
 	}
 	checks, err := d.storedChecks()
@@ -36,11 +36,11 @@ func TestStoredEvidenceKeepsTheAcceptedHazards(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range report.Findings {
-		if want := f.Check == "revisions-unique"; f.Accepted != want {
+		if want := f.Check == "backups-spread"; f.Accepted != want {
 			t.Errorf("%s %s: got accepted = %t, want %t", f.Kind, f.Check, f.Accepted, want)
 		}
 	}
-	if want := " --strict --accept-hazard revisions-unique"; !strings.HasSuffix(report.Rerun, want) {
+	if want := " --strict --accept-hazard backups-spread"; !strings.HasSuffix(report.Rerun, want) {
 		t.Errorf("got the command %q, want it to end with %q", report.Rerun, want)
 	}
 }
