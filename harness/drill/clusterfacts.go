@@ -41,13 +41,7 @@ func (c ClusterFacts) CheckQuota(bytes int64) error {
 	return checkQuotaFits(c.files.Members, bytes)
 }
 
-// NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the cluster's files do not state it. cluster is a
-// value for Options.Cluster.
-func NodesEtcdVersion(cluster string) (string, error) {
-	return Options{Cluster: cluster}.NodesEtcdVersion()
-}
-
-// NodesEtcdVersion is like the function of that name, and uses the cache of the options.
+// NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the files of Cluster do not state it.
 func (o Options) NodesEtcdVersion() (string, error) {
 	c, err := layout.Variant{Cache: o.cache}.Load(o.Cluster, 0, nil)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() {

@@ -1,8 +1,6 @@
 package drill
 
 import (
-	"strings"
-
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
@@ -26,11 +24,4 @@ func MaskArgs(path string, args []string) []string {
 	var passwords password.Masker
 	runbook.Options{Args: args}.LearnSecrets(&passwords, textOf(path))
 	return passwords.Args(args)
-}
-
-// HasSecret reports whether an import would replace a part of a file's text.
-//
-// Deprecated: firedrill no longer calls it. Use InputsHaveSecret to search the inputs of a drill.
-func HasSecret(path, text string) bool {
-	return !strings.Contains(text, "\x00") && len(password.Redact(path, text).Replaced) > 0
 }

@@ -10,10 +10,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/debianhosts"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
@@ -23,22 +21,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
-	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // WriteCluster writes the files of a built-in cluster, such as "systemd", to a new directory. Options.Cluster takes
 // the directory.
 func WriteCluster(dir, from string) error { return layout.Write(dir, from) }
-
-// Preview returns how a drill understands its cluster and its runbook, or nil without Options.Cluster. It starts and
-// builds nothing.
-func Preview(s harness.Scenario, o Options) ([]reports.PlanPart, error) {
-	p, err := newPlan(s, o)
-	if err != nil || p.layout == nil {
-		return nil, err
-	}
-	return record.MaskTexts(preview.Of(p.layout, p.runbook), p.previewMask(o)), nil
-}
 
 // loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a
 // dry run are returned in the cluster's Obstacles field.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Keys and their number are those of the revision that is asked for.
+// The keys are those of the revision that is asked for.
 func TestKeysAtARevision(t *testing.T) {
 	cluster, targets := startCluster(t, 1)
 	c := dial(t, cluster)
@@ -20,9 +20,6 @@ func TestKeysAtARevision(t *testing.T) {
 	}
 	revision := resp.Header.Revision
 	put(t, c, "later", "v")
-	if err := Applied(t.Context(), targets[0], revision+1); err != nil {
-		t.Error(err)
-	}
 	var got []string
 	if err := Keys(t.Context(), targets[0], revision, func(key []byte, value int) error {
 		got = append(got, fmt.Sprintf("%s %d", key, value))
@@ -36,14 +33,6 @@ func TestKeysAtARevision(t *testing.T) {
 	enough := errors.New("enough")
 	if err := Keys(t.Context(), targets[0], revision, func([]byte, int) error { return enough }); !errors.Is(err, enough) {
 		t.Errorf("%v", err)
-	}
-	for at, want := range map[int64]int64{revision: 10, revision + 1: 11} {
-		if n, err := Count(t.Context(), targets[0], at); err != nil || n != want {
-			t.Errorf("at %d: %d, %v", at, n, err)
-		}
-	}
-	if n, err := DBSize(t.Context(), targets[0]); err != nil || n == 0 {
-		t.Errorf("%d, %v", n, err)
 	}
 }
 

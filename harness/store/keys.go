@@ -7,8 +7,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/minio/minio-go/v7"
 )
 
 // Bucket gives read-only access to an S3 bucket that other tools write to. Unlike a Store, it lists objects with any key, so
@@ -60,22 +58,3 @@ func printable(text string) bool {
 
 // Close closes connections. No operation may be running.
 func (b *Bucket) Close() error { return b.bucket.Close() }
-
-// Head returns the first bytes of the object with exactly this key, n at most.
-func (b *Bucket) Head(ctx context.Context, key string, n int64) ([]byte, error) {
-	var some minio.GetObjectOptions
-	if err := some.SetRange(0, n-1); err != nil {
-		return nil, err
-	}
-	a := attempt{"inspect", b.At(key)}
-	body, _, _, err := b.bucket.client.GetObject(ctx, b.bucket.name, key, some)
-	if err != nil {
-		return nil, b.bucket.failed(ctx, a, err)
-	}
-	defer body.Close()
-	head, err := io.ReadAll(io.LimitReader(body, n))
-	if err != nil {
-		return nil, b.bucket.failed(ctx, a, err)
-	}
-	return head, nil
-}

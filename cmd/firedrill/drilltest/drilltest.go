@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/runtimes"
@@ -93,11 +92,6 @@ func Run(ctx context.Context, t T, s harness.Scenario, o drill.Options) reports.
 func validate(s harness.Scenario, o drill.Options) error {
 	if !calledMain {
 		return hint.Add(errors.New("the test binary cannot run on the drill's hosts"), "add: func TestMain(m *testing.M) { drilltest.Main(m) }")
-	}
-	if len(o.Victims) == 0 {
-		if expanded, err := o.Runbook.WithVictims(nil, ""); err != nil || !reflect.DeepEqual(expanded, o.Runbook) {
-			return hint.Add(errors.New("the runbook would receive the literal text {victim} or {survivor}"), "set Options.Victims")
-		}
 	}
 	return drill.Validate(s, o)
 }

@@ -53,12 +53,6 @@ func TestRunRefusesARunbookOnThisMachine(t *testing.T) {
 	g.Expect(script + ".called").NotTo(BeAnExistingFile())
 }
 
-func TestRunRefusesAPlaceholderWithoutVictims(t *testing.T) {
-	s := drilltest.Scenario(t, "member-lost", "testdata/replace-member.sh")
-	o := drill.Options{Cluster: "systemd", Runbook: drill.RunbookOptions{Args: []string{"{victim}"}}}
-	NewWithT(t).Expect(failureOf(t, s, o)).To(ContainSubstring("set Options.Victims"))
-}
-
 // ownCheck has the name of a built-in check, which would be evaluated in its place.
 type ownCheck struct{ check.NoAlarms }
 

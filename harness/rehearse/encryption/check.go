@@ -49,10 +49,7 @@ var header = lazyregexp.New(`^k8s:enc:(\w*)(?::v\d:([^:]*T\d\d:\d\d:\d\d(?:Z|[+-
 // otherServer matches the keys that OpenShift's other API servers encrypt, each with its own configuration.
 var otherServer = lazyregexp.New(`^/openshift\.io/(route|oauth)s?/`)
 
-// Add checks and counts one key-value pair from etcd.
-func (c *Check) Add(key, value []byte) { c.Open(key, value) }
-
-// Open is like Add, but also returns the value, decrypted if a configuration allows that.
+// Open checks and counts one key-value pair from etcd. It returns the value, decrypted if a configuration allows that.
 func (c *Check) Open(key, value []byte) []byte {
 	by := name{provider: "identity"}
 	if m := header.FindSubmatch(value[:min(len(value), 256)]); m != nil {

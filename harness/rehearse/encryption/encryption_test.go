@@ -63,10 +63,10 @@ func TestValuesAreReadWithTheirKeyAlone(t *testing.T) {
 		check := Check{Config: c.config}
 		var want []Use
 		for _, provider := range []string{"aescbc", "aesgcm", "secretbox"} {
-			check.Add([]byte(at), value(t, provider, c.key))
+			check.Open([]byte(at), value(t, provider, c.key))
 			want = append(want, Use{Provider: provider, Key: c.key, Values: 1, Readable: c.readable, Problem: c.problem})
 		}
-		check.Add([]byte("/registry/pods/default/web"), []byte("k8s\x00plain"))
+		check.Open([]byte("/registry/pods/default/web"), []byte("k8s\x00plain"))
 		if diff := cmp.Diff(want, check.Uses()); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
@@ -76,7 +76,7 @@ func TestValuesAreReadWithTheirKeyAlone(t *testing.T) {
 // Only the API server's KMS plugin has the key: nothing is known about these values.
 func TestKMS(t *testing.T) {
 	check := Check{Config: configured(t, head+entry("secrets", vault))}
-	check.Add([]byte(at), []byte("k8s:enc:kms:v2:vault:sealed"))
+	check.Open([]byte(at), []byte("k8s:enc:kms:v2:vault:sealed"))
 	if diff := cmp.Diff([]Use{{Provider: "kms", Key: "vault", Values: 1, Problem: ByKMS}}, check.Uses()); diff != "" {
 		t.Error(diff)
 	}

@@ -87,7 +87,7 @@ func TestRulesOfTheAPIServer(t *testing.T) {
 		"a second document":          {entry("secrets", identity) + "---\n" + head + entry("secrets", a), at, sealed("key1", "a", secret), "the configuration has no such key"},
 	} {
 		check := Check{Config: configured(t, head+c.entries)}
-		check.Add([]byte(c.key), []byte(c.value))
+		check.Open([]byte(c.key), []byte(c.value))
 		var got Use
 		for _, got = range check.Uses() {
 			if (got.Readable == got.Values) != (c.problem == "") {
@@ -108,7 +108,7 @@ func TestEqualNamesLoseSomeValuesOfCBC(t *testing.T) {
 	} {
 		check := Check{Config: configured(t, head+entries)}
 		for i := range 2000 {
-			check.Add([]byte(at), []byte(sealed("key1", "b", stored(fmt.Sprint("v", i), "Secret"))))
+			check.Open([]byte(at), []byte(sealed("key1", "b", stored(fmt.Sprint("v", i), "Secret"))))
 		}
 		if use := check.Uses()[0]; use.Readable < 1950 || (use.Readable < use.Values) != loses {
 			t.Errorf("%s: %+v", entries, use)
@@ -119,7 +119,7 @@ func TestEqualNamesLoseSomeValuesOfCBC(t *testing.T) {
 func TestNameOfARotatedKeyOfK3sWithoutAConfiguration(t *testing.T) {
 	const name = "aescbckey-2026-02-12T22:54:38+01:00"
 	var check Check
-	check.Add([]byte(at), []byte(sealed(name, "a", stored("v1", "Secret"))))
+	check.Open([]byte(at), []byte(sealed(name, "a", stored("v1", "Secret"))))
 	if diff := cmp.Diff([]Use{{Provider: "aescbc", Key: name, Values: 1}}, check.Uses()); diff != "" {
 		t.Error(diff)
 	}
@@ -136,9 +136,9 @@ func TestEachFileIsTriedByItself(t *testing.T) {
 		"kube-apiserver's alone": {Check{Config: good}, []string{ByOtherServer, ""}},
 		"one is stale":           {Check{Config: good, More: []*Config{stale, routes}}, []string{"", "with " + stale.path + ", the configuration has no such key"}},
 	} {
-		c.check.Add([]byte("/openshift.io/routes/default/web"), []byte(sealed("1", "b", stored("route.openshift.io/v1", "Route"))))
+		c.check.Open([]byte("/openshift.io/routes/default/web"), []byte(sealed("1", "b", stored("route.openshift.io/v1", "Route"))))
 		for _, key := range []string{"/kubernetes.io/secrets/default/a", "/kubernetes.io/secrets/default/b"} {
-			c.check.Add([]byte(key), []byte(sealed("1", "a", stored("v1", "Secret"))))
+			c.check.Open([]byte(key), []byte(sealed("1", "a", stored("v1", "Secret"))))
 		}
 		var got []string
 		for _, use := range c.check.Uses() {
