@@ -216,6 +216,11 @@ func (r planRun) comparedValues(o option.Option) []string {
 
 	values := r.values(o.Name)
 	switch {
+	case o.Name == "strict" && r.command == option.Rehearse: // it is on by default
+		if value := r.flags.Lookup(o.Name).Value.String(); isInPlan || value == "false" {
+			return []string{value}
+		}
+		return nil
 	case o.Is(option.Supplement) && r.command == option.Rehearse && !isInPlan, len(values) == 0:
 		return nil
 	case o.Name == "env":

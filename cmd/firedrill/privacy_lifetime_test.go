@@ -83,8 +83,8 @@ func TestRealHostsOfAKilledRunStop(t *testing.T) {
 
 	for _, cluster := range []string{"kubeadm", "docker"} {
 		t.Run(cluster, func(t *testing.T) {
-			r := lab.newRun(t, privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh", pausesAtBackup: true})
-			r.start(endsKilled, "--cluster="+cluster)
+			r := lab.newRun(t, privacyCase{command: "run", hosts: realHosts, script: "restore-by-ssh.sh", pausesAtBackup: true, cluster: cluster})
+			r.start(endsKilled)
 			r.awaitPause()
 
 			r.end(endsKilled)

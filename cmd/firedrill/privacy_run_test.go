@@ -3,6 +3,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -96,7 +97,7 @@ func (r *markedRun) arguments(ending runEnding) []string {
 
 	drill := slices.Concat(common, []string{"--preload-from=" + r.snapshot, "--out=results/runs", "--markdown=results/report.md", "--within=10m", "--verbose"})
 	if r.hosts == realHosts {
-		drill = append(drill, "--cluster=systemd", "--base-image="+debian.BaseImage(r.t))
+		drill = append(drill, "--cluster="+cmp.Or(r.cluster, "systemd"), "--base-image="+debian.BaseImage(r.t))
 	}
 	switch {
 	case r.command == "policy":

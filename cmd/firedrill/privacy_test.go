@@ -30,6 +30,7 @@ const (
 type privacyCase struct {
 	command string // rehearse, or run or policy with --preload-from
 	hosts   hostKind
+	cluster string // of realHosts; "": systemd
 	// script is the --verify program or the runbook in testdata/privacy. It prints the marked value, and waits while the test
 	// inspects the run. A drill without a script follows the documented procedure.
 	script string

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
@@ -34,5 +35,7 @@ func TestRealHostsGetTheirFilesFromTheirArchives(t *testing.T) {
 
 func TestRealHostsRecoverAfterAPackageHasStartedEtcd(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
-	wantOutput(t, `(?m)^HELD `, totalLossDrill(t, "testdata/starters/debian-cluster", "--runbook", "runbooks/after-package.sh"))
+	args := totalLossDrill(t, "testdata/starters/debian-cluster")
+	args[slices.Index(args, "--runbook")+1] = "runbooks/after-package.sh"
+	wantOutput(t, `(?m)^HELD `, args)
 }

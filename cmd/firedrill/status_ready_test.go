@@ -419,3 +419,13 @@ func TestReadyNeedsTheDeltasOfTheNewestBackup(t *testing.T) {
 	s.call("rehearse "+full+" --plan firedrill.yaml", exitHeld)
 	s.call("status", exitHeld)
 }
+
+func TestARehearsalThatIsNotStrictDoesNotCountForAPlanThatIs(t *testing.T) {
+	s := newStatusApp(t)
+	writeInput(t, planfile.Name, smallPlan)
+	s.call("test", exitHeld)
+	s.call("rehearse --strict=false", exitHeld)
+	s.call("status", exitInconclusive, "rehearsal: strict")
+	s.call("rehearse", exitHeld)
+	s.call("status", exitHeld)
+}

@@ -65,7 +65,6 @@ func TestStatusNoticesChanges(t *testing.T) {
 		{"runbooks/restore.sh", "chown", "true", "12 of 16", "data-lost: runbooks/restore.sh"},
 		{"runbooks/lib.sh", "true", "false", "0 of 16", "data-lost: runbooks/lib.sh"},
 		{"cluster/m2/etc/default/etcd", "ETCD_", "ETCD_SNAPSHOT_COUNT=5000\nETCD_", "0 of 16", "data-lost: cluster/m2/etc/default/etcd"},
-		{planfile.Name, "victim: each", "", "", "placeholders"},
 		{planfile.Name, "twice: true", "env: [UNSET_TOKEN]\n    twice: true", "13 of 16", "data-lost: arguments"},
 		{planfile.Name, "[backup-damaged]", "all", "16 of 19", "never run data-lost with backup-missing"},
 	} {

@@ -94,7 +94,14 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		options.EachVictim = true
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, options)
-	if o.victims == nil && err == nil {
+	if o.victims == nil {
+		if !sc.NeedsRecovery {
+			return nil, hint.Add(fmt.Errorf("%s and %s have no value in the documented scenario %s", victimPlaceholder, survivorPlaceholder, sc.Name),
+				"write the names of the hosts")
+		}
+		if err != nil {
+			return nil, err
+		}
 		choices = []harness.Victims{sc.WithMembers(len(hostnames)).Victims}
 	}
 	for _, v := range choices {

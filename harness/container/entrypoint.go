@@ -132,7 +132,7 @@ func (e *engine) awaitEtcdCall(ctx context.Context, id string, env []string) (ca
 		}
 	}
 	ending := cmp.Or(preferCause(running, runErr), fmt.Errorf("it exited with status %d", code))
-	return call, "", fmt.Errorf("%w, and its last output was %q", ending, output.lastLine(env))
+	return call, "", fmt.Errorf("%w, and its last output was %s", ending, password.Quote(output.lastLine(env)))
 }
 
 // outputTail keeps the end of a container's output.

@@ -43,7 +43,7 @@ func (k *realRack) fillDocker(ctx context.Context, h realhost.Host, m layout.Mem
 	}
 	out, err := h.Run(ctx, script)
 	if err == nil && out.ExitCode != 0 { // the error leaves out the script, because its variables may be secrets
-		return fmt.Errorf("prepare the container of %s: %s", m.Container.Source, password.Mask(words.LastLine(out.Stderr)))
+		return fmt.Errorf("prepare the container of %s: %s", m.Container.Source, password.Quote(words.LastLine(out.Stderr)))
 	}
 	return err
 }

@@ -81,7 +81,7 @@ type Options struct {
 
 	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. "all" stands for
 	// every host, unless one has that name. EachVictim means that the caller runs one drill for each of VictimChoices.
-	// If Victims is set, {victim} and {survivor} in Runbook expand to host names.
+	// {victim} and {survivor} in Runbook expand to host names.
 	Victims    []string
 	EachVictim bool
 

@@ -12,10 +12,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/debianhosts"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
@@ -91,6 +93,9 @@ func planWithImages(ctx context.Context, source any, s harness.Scenario, o Optio
 		o.engine = engine
 		p, err = makePlan(s, o)
 	})
+	if err != nil && !o.ShowOutput { // it may quote the entrypoint of the user's image
+		err = record.WithholdInError(err, withhold.ForSecrets(time.Now()).Exits)
+	}
 	return p, err
 }
 

@@ -62,9 +62,6 @@ func all(r policy.Result) []policy.Run {
 	return runs
 }
 
-//go:fix inline
-func ptr[T any](v T) *T { return new(v) }
-
 func verdicts(r policy.Result) map[string]harness.Verdict {
 	got := map[string]harness.Verdict{}
 	for _, t := range r.Targets {
@@ -187,12 +184,12 @@ func TestTargets(t *testing.T) {
 		}, held, violated, violated, held},
 		"a loss was not seen": {func(r *policy.Result) { r.Runs[7].Loss = nil }, held, inconclusive, inconclusive, held},
 		"the check excuses what is above the bound": {func(r *policy.Result) {
-			r.Runs[7].Loss.LostMS, r.Runs[7].Loss.Verdict = r.Runs[7].Loss.BoundMS+1, ptr(inconclusive)
+			r.Runs[7].Loss.LostMS, r.Runs[7].Loss.Verdict = r.Runs[7].Loss.BoundMS+1, new(inconclusive)
 		}, held, inconclusive, inconclusive, held},
 		"the check knows better than the bound": {func(r *policy.Result) {
-			r.Runs[7].Loss.LostMS, r.Runs[7].Loss.Verdict = r.Runs[7].Loss.BoundMS+1, ptr(held)
+			r.Runs[7].Loss.LostMS, r.Runs[7].Loss.Verdict = r.Runs[7].Loss.BoundMS+1, new(held)
 		}, held, held, held, held},
-		"the check found more than the bound": {func(r *policy.Result) { r.Runs[7].Loss.Verdict = ptr(violated) }, held, violated, violated, held},
+		"the check found more than the bound": {func(r *policy.Result) { r.Runs[7].Loss.Verdict = new(violated) }, held, violated, violated, held},
 
 		"the policy leaves no time to take a snapshot": {func(r *policy.Result) { r.Policy.Targets.RPO = policy.Duration(24 * time.Hour) }, held, violated, held, held},
 		"an interval that is not compressed lost more": {func(r *policy.Result) {

@@ -60,7 +60,7 @@ func TestNewRun(t *testing.T) {
 		},
 		DatabaseBytes: 1100, Keys: 11, Recovered: 3500, RecoveryMS: new(int64(3400)),
 		// The interval of 6 s, and the slowest backup that was one.
-		Loss:     &policy.Loss{AckedWrites: 900, LostWrites: 40, LostMS: 700, AgeMS: 2000, BoundMS: 6000 + 480, Verdict: ptr(harness.Held)},
+		Loss:     &policy.Loss{AckedWrites: 900, LostWrites: 40, LostMS: 700, AgeMS: 2000, BoundMS: 6000 + 480, Verdict: new(harness.Held)},
 		EtcdArgs: []string{"snapshot-count=7"}, Removed: 1,
 		Backups: []policy.Backup{
 			{Name: "b1", Snapshot: 400, Verify: 50, Upload: 30, Bytes: 1000, Keys: 10, Completed: true},

@@ -11,7 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-//go:fix inline
 func whole(ms int64) *int64 { return new(ms) }
 
 // gameDay is the drill of restored, recovered by ann and bob: they notice late, are

@@ -21,7 +21,7 @@ func makeLegible(v reflect.Value) {
 		v.SetString(harness.Printable(v.String()))
 	case reflect.Struct:
 		for _, field := range v.Fields() {
-			if field := field; field.CanSet() {
+			if field.CanSet() {
 				makeLegible(field)
 			}
 		}

@@ -120,12 +120,18 @@ func isPassword(line string) bool {
 
 // LearnValues tells a masker that these variables, given as NAME=VALUE, and these lines of input are secret.
 func LearnValues(m *password.Masker, env, input []string) {
+	learn := func(name, value string) {
+		m.LearnSecret(name, value)
+		if quoted := words.Quote(value); strings.HasPrefix(quoted, `"`) { // the command that repeats a drill has it with escapes
+			m.LearnSecret(name, quoted[1:len(quoted)-1])
+		}
+	}
 	for _, line := range input {
-		m.LearnSecret("", line)
+		learn("", line)
 	}
 	for _, pair := range env {
 		name, value, _ := strings.Cut(pair, "=")
-		m.LearnSecret(name, value)
+		learn(name, value)
 	}
 }
 

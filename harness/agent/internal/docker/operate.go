@@ -51,7 +51,7 @@ func (w *Watcher) StartEtcd(ctx context.Context) error {
 
 // startError describes the failure of the user's start command.
 func startError(c *layout.Container, err error, output string, containers []container) error {
-	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Mask(words.LastLine(output)))
+	err = fmt.Errorf("start the containers of %s: %w: %s", c.Source, err, password.Quote(words.LastLine(output)))
 	if slices.ContainsFunc(containers, func(c container) bool { return c.State.Running && c.State.Health.Status == "unhealthy" }) {
 		return err // the drill names the health check
 	}

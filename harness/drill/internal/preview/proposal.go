@@ -60,10 +60,14 @@ func (r *review) needsRealNodes(ctx context.Context) (needs bool) {
 }
 
 // Command returns the user's command line with the proposed flags added. Passwords are replaced by the placeholder page.FillIn.
-func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag) string {
+// So are the variables and the lines of input that may be secret.
+func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag, mayBeSecret func(value string) bool) string {
 	var sections, others []string
 	for _, f := range flags {
 		flag := "--" + f.Name
+		if at := slices.Index(typed, flag); at >= 0 && f.Name == "workdir" { // it takes only one value
+			typed = slices.Delete(slices.Clone(typed), at, at+2)
+		}
 		if f.Value != "" {
 			flag += " " + words.Quote(f.Value)
 		}
@@ -73,7 +77,7 @@ func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag) stri
 			others = append(others, flag)
 		}
 	}
-	typed = withoutPasswords(rb, typed)
+	typed = withoutPasswords(rb, typed, mayBeSecret)
 	if first := slices.Index(typed, "--section"); first >= 0 { // the proposed sections are prerequisites, so they go first
 		typed = slices.Insert(typed, first, sections...)
 	}
@@ -82,12 +86,13 @@ func Command(rb *runbook.Runbook, typed []string, flags []reports.PlanFlag) stri
 
 // withoutPasswords replaces the passwords in shell-quoted arguments by page.FillIn. It unquotes the arguments first, because a
 // password may contain spaces and quotes.
-func withoutPasswords(rb *runbook.Runbook, typed []string) []string {
+func withoutPasswords(rb *runbook.Runbook, typed []string, mayBeSecret func(string) bool) []string {
 	var passwords password.Masker
 	for _, step := range rb.Preview().Page.Proposed {
 		passwords.Learn(step.Text)
 	}
 	rb.Options.LearnSecrets(&passwords, "")
+	rb.LearnGivenValues(&passwords, mayBeSecret)
 	var ofRunbook, ofDrill []int // masked separately, so that WORD in --arg --password --arg WORD is recognised
 	for i := range typed {
 		if i > 0 && typed[i-1] == "--arg" {

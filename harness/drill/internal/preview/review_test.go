@@ -231,7 +231,7 @@ func TestTheProposedCommandHasNoPartOfAPassword(t *testing.T) {
 		{[]string{"--arg", "--password", "--arg", "open", "--arg", "m1"}, "--arg --password --arg FILL_IN --arg m1"},
 		{[]string{"--set", "'ID=$(cat id)'"}, "--set 'ID=$(cat id)'"},
 	} {
-		if got := preview.Command(rb, tt.typed, nil); got != tt.want {
+		if got := preview.Command(rb, tt.typed, nil, func(string) bool { return false }); got != tt.want {
 			t.Errorf("got %s, want %s", got, tt.want)
 		}
 	}

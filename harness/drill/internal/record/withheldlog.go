@@ -31,7 +31,7 @@ func (l *withheldLog) Write(p []byte) (int, error) {
 
 // learnFromEntry learns what etcd's tools and the results may repeat: the IDs of members and clusters, and etcd's last words.
 func learnFromEntry(f *withhold.Filter, line string) {
-	for _, start := range []string{`{"level":"fatal"`, `{"level":"panic"`, "panic: "} {
+	for _, start := range []string{`{"level":"fatal"`, `{"level":"panic"`} {
 		if strings.HasPrefix(line, start) {
 			f.LearnFact(line)
 		}

@@ -77,12 +77,12 @@ func (r *Recorder) Withhold(decided harness.Evidence) harness.Evidence {
 }
 
 // placeInError matches the container that an error of Docker or crictl names, and the functions that etcd's tools name.
-var placeInError = lazyregexp.New(`\b[Cc]ontainer ([0-9a-f]{64}|[0-9a-f]{12,13})\b|"stacktrace":"go\.etcd\.io[^"]*`)
+var placeInError = lazyregexp.New(`\b[Cc]ontainer ([0-9a-f]{64}|[0-9a-f]{12,13})\b|"stacktrace":"go\.etcd\.io[^"\n]*`)
 
 // learnNamesInFailure makes the filter allow the servers that a recovery did not reach, and the place at which it failed.
 func (r *Recorder) learnNamesInFailure(ev harness.Evidence) {
 	for _, l := range ev.Runbook.Lacks {
-		if l.Kind == harness.LacksNetwork {
+		if l.Kind == harness.LacksNetwork && strings.Contains(l.Name, ".") { // curl takes any misplaced word for a host
 			r.Output.LearnFact(l.Name)
 		}
 	}

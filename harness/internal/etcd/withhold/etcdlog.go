@@ -23,7 +23,7 @@ var constantFields = []string{`"level":`, `"ts":`, `"logger":`, `"caller":`, `"m
 // or a line of Go's stack dump. The log also has the output of etcd's start script.
 var ownLine = lazyregexp.New(`^(?:\{"level":"\w+","ts":|[\dT:.+Z-]{20,}\t(?:debug|info|warn|error|panic|fatal)\t\S+\s|` +
 	`[\d-]{10} [\d:.]{15} [A-Z] \| |raft\d{4}/\d\d/|` +
-	`panic: |fatal error: |\[signal SIG|goroutine \d+ |created by \S+\.|\t\S+\.(?:go|s):\d|[\w./%-]+\.\S+\([^=]*\)\s*$)`)
+	`\[signal SIG|goroutine \d+ |created by \S+\.|\t\S+\.(?:go|s):\d|[\w./%-]+\.\S+\([^=]*\)\s*$)`)
 
 // EtcdLog is like Text, for etcd's log. A JSON entry stays valid JSON, and keeps its message and field names. Without a user's
 // data, etcd's own lines stay as they are, unless they quote its environment or its arguments.

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 var randomSecrets = flag.Int("secrets", 2000, "how many random secrets of each alphabet to print")
@@ -170,5 +172,21 @@ func BenchmarkText(b *testing.B) {
 		for range 100 {
 			f.Text(text)
 		}
+	}
+}
+
+func TestAProgramsOutputIsNeverTakenForOurOwnText(t *testing.T) {
+	const secret = "qzvkwmxplrtb"
+	f := newDrillFilter()
+	event := "prepare zqxjvw: " + password.Quote("login “root” failed for "+secret) + ", and " + password.QuoteStart + "then for " + secret
+	f.Learn(event)
+
+	for _, shown := range []string{f.Exits(event), f.EtcdLog("fatal error: cannot log in with " + secret), f.EtcdLog("panic: " + secret), f.Text(secret)} {
+		if strings.Contains(shown, secret) {
+			t.Errorf("got %q, want it without the secret", shown)
+		}
+	}
+	if got, want := f.Exits(event), `prepare zqxjvw: “login "root" failed for [withheld-`; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want it to begin with %q", got, want)
 	}
 }

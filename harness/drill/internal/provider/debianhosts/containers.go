@@ -71,7 +71,7 @@ func lastOutput(ctx context.Context, h harness.Host, c *layout.Container) string
 	if err != nil || out.ExitCode != 0 {
 		return ""
 	}
-	return fmt.Sprintf("; the container's last output was %q", password.Mask(words.LastLine(out.Stdout)))
+	return fmt.Sprintf("; the container's last output was %s", password.Quote(words.LastLine(out.Stdout)))
 }
 
 // startContainers runs the docker-start command of a host without etcd.
@@ -82,7 +82,7 @@ func (p *Provider) startContainers(ctx context.Context, h harness.Host) error {
 	}
 	out, err := h.Run(ctx, "cd / && HOME=/root /bin/bash -c "+words.Quote(m.DockerStart))
 	if err == nil && out.ExitCode != 0 {
-		return fmt.Errorf("docker-start on %s exited with status %d: %s", m.Hostname, out.ExitCode, password.Mask(words.LastLine(out.Stderr)))
+		return fmt.Errorf("docker-start on %s exited with status %d: %s", m.Hostname, out.ExitCode, password.Quote(words.LastLine(out.Stderr)))
 	}
 	return err
 }

@@ -110,7 +110,7 @@ func output(ctx context.Context, h harness.Host, argv ...string) (string, error)
 	var stdout, stderr strings.Builder
 	code, err := h.Exec(ctx, argv, harness.Streams{Out: &stdout, Err: &stderr})
 	if err == nil && code != 0 {
-		err = fmt.Errorf("exit status %d on %s: %s", code, h.Name(), password.Mask(words.LastLine(stderr.String())))
+		err = fmt.Errorf("exit status %d on %s: %s", code, h.Name(), password.Quote(words.LastLine(stderr.String())))
 	}
 	return stdout.String(), err
 }

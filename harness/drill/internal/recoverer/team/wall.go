@@ -29,6 +29,11 @@ func (g *GameDay) Wall() gameday.Wall {
 		w.Recovered = g.recovered()
 	}
 	w.Applications = applicationsOnWall(g.recorder.Evidence(), w.Now)
+	for i := range w.Applications {
+		app := &w.Applications[i]
+		app.Text = g.recorder.Output.Text(g.recorder.Passwords.Known(app.Text))
+		app.Former = g.recorder.Output.Text(g.recorder.Passwords.Known(app.Former))
+	}
 	kept, _ := g.site.Backups.Inventory() // the drill may take no backups
 	files := g.site.Backups.Files()
 	for _, one := range kept {
