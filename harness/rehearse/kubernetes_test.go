@@ -245,7 +245,7 @@ func TestRehearsalAsksKubernetesAndOurCheckAgrees(t *testing.T) {
 			directory, ours := c.name+".example.com/widgets", encryption.Check{Config: config}
 			for _, kv := range stored.Kvs {
 				if string(kv.Key) == "/registry/"+directory+"/one" {
-					ours.Add(kv.Key, kv.Value)
+					ours.Open(kv.Key, kv.Value)
 				}
 			}
 			want, outcome := c.readable || all && c.readableByAll, apiserver.Unreadable
