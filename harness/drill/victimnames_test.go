@@ -13,7 +13,7 @@ func TestAPlanExpandsTheNamesOfItsVictims(t *testing.T) {
 		want    string
 	}{
 		{[]string{"m1"}, `["db-1 db-3" "db-2"]`},
-		{nil, `["{victim}" "{survivor}"]`},
+		{nil, `["db-2 db-3" "db-1"]`},
 	} {
 		p, err := newPlan(s, Options{Cluster: "../../fixtures/clusters/tls", Victims: c.victims, Runbook: RunbookOptions{Args: args}})
 		if err != nil {

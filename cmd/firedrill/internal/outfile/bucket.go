@@ -2,7 +2,6 @@ package outfile
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,8 +41,10 @@ func checkObject(url string) error {
 	start, err := readObject(url, startSize)
 	if errors.Is(err, store.ErrUnchecked) {
 		return foreign(url)
+	} else if err != nil {
+		return err
 	}
-	return cmp.Or(err, checkContent(url, start))
+	return checkContent(url, start)
 }
 
 // probeBucket tests write access by creating and removing a temporary object next to the target.

@@ -57,7 +57,8 @@ func follow(name string) (path string, fd int, err error) {
 		}
 
 		path = filepath.Join(dir, base)
-		if name, _ = os.Readlink(path); name == "" {
+		name, _ = os.Readlink(path)
+		if name == "" {
 			return path, -1, nil
 		}
 		if !filepath.IsAbs(name) {

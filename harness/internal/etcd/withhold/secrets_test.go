@@ -178,7 +178,7 @@ func BenchmarkText(b *testing.B) {
 func TestAProgramsOutputIsNeverTakenForOurOwnText(t *testing.T) {
 	const secret = "qzvkwmxplrtb"
 	f := newDrillFilter()
-	event := "prepare zqxjvw: " + password.Quote("login “root” failed for "+secret) + ", and " + password.QuoteStart + "then for " + secret
+	event := "prepare zqxjvw: " + password.Quote("login “root” failed for "+secret) + ", and " + "“then for " + secret
 	f.Learn(event)
 
 	for _, shown := range []string{f.Exits(event), f.EtcdLog("fatal error: cannot log in with " + secret), f.EtcdLog("panic: " + secret), f.Text(secret)} {

@@ -119,3 +119,6 @@ func (v *Vocabulary) punctuation(run string, allowance int, enclosing string, tr
 	}
 	return min(allowance, len(run)-len(trim(run, usualPunctuation)))
 }
+
+// The marks around a program's output in one of firedrill's own messages.
+const QuoteStart, QuoteEnd = "“", "”"
