@@ -75,7 +75,8 @@ func (p *Provider) RunEntrypoints(ctx context.Context, start func(context.Contex
 		return nil, startErr
 	default: // the drill goes on, because the start with data explains what keeps etcd from running
 		problem, _ := hint.Cut(startErr.Error())
-		p.site.Recorder.Say(harness.WarningEvent, "", "the start without data failed, so the drill tries again with data: %s", words.FirstLine(problem))
+		problem = p.site.Recorder.Output.Text(words.FirstLine(problem))
+		p.site.Recorder.Say(harness.WarningEvent, "", "the start without data failed, so the drill tries again with data: %s", problem)
 		p.recordIncompleteSetup("the " + p.setupProgram() + " did not finish its first start, without data")
 	}
 	return first, hosts.Everywhere(ctx, func(ctx context.Context, h harness.Host) error { return p.undoFirstStart(ctx, h, startErr != nil) })

@@ -78,7 +78,7 @@ func (p *Provider) recordFailedSetup(ctx context.Context, h harness.Host, mayLac
 		matters = at >= 0
 		failure = "could not reach " + servers[max(at, 0)]
 	} else if message := missingSecretError(ctx, h, m); message != "" {
-		failure = fmt.Sprintf("printed the error %q", message)
+		failure = fmt.Sprintf("printed the error %q", p.site.Recorder.Output.Text(message))
 	}
 
 	problem := fmt.Sprintf("the %s on %s %s at its first start", p.setupProgram(), m.Hostname, failure)
