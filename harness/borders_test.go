@@ -43,7 +43,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/salted", "ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}

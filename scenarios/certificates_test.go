@@ -31,7 +31,7 @@ func TestCertificatesExpireOnlyInAClusterWithTLS(t *testing.T) {
 	s := named("certificates-expired")
 	s.Recover = recovery.Runbook{Path: realRunbook("do-nothing.sh")}
 	own := func(name string) string { return filepath.Join(fixtures, "clusters", name) }
-	for _, o := range []drill.Options{{Members: 1}, {Cluster: "systemd", Members: 1}, {Cluster: "kubeadm", Members: 5}, {Cluster: own("tls")}} {
+	for _, o := range []drill.Options{{Members: 1, AllowUnsafeRunbook: true}, {Cluster: "systemd", Members: 1}, {Cluster: "kubeadm", Members: 5}, {Cluster: own("tls")}} {
 		if err := drill.Validate(s, o); err != nil {
 			t.Errorf("%d members on %q: %v", o.Members, o.Cluster, err)
 		}

@@ -54,7 +54,7 @@ func namesEtcdRelease(cluster string, cache *drill.InputCache) bool {
 
 // releaseOfNodes returns the etcd release that is specified in a cluster directory.
 func releaseOfNodes(cluster string, cache *drill.InputCache) (string, error) {
-	version, err := drill.Options{Cluster: cluster}.WithCache(cache).NodesEtcdVersion()
+	version, settings, err := drill.Options{Cluster: cluster}.WithCache(cache).NodesEtcdVersion()
 	if err != nil {
 		return "", err
 	}
@@ -67,7 +67,7 @@ func releaseOfNodes(cluster string, cache *drill.InputCache) (string, error) {
 		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s specifies etcd %s, which is not a supported release "+
 			"(3.4.1 or later)", cluster, version),
 			"set the full version in cluster.yaml, as in `etcd-version: 3.5.21`")
-	case harness.MinorOf(version) == harness.MinorOf(embedded.Version) && planfile.HasExampleEtcd(cluster, version):
+	case harness.MinorOf(version) == harness.MinorOf(embedded.Version) && planfile.HasExampleEtcd(settings, version):
 		return embedded.Version, nil // the example needs no download after an upgrade either
 	}
 	return release.Version, nil

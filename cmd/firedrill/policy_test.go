@@ -259,13 +259,15 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 	}
 	th.during = nil
 
+	if code := th.policy(t, "--resume", "nowhere"); code != exitBroke || !strings.Contains(th.stderr.String(), "no sweep found") {
+		t.Errorf("--resume nowhere: exit %d, %q, want no sweep to be found", code, th.stderr.String())
+	}
 	// Another plan is refused, and costs nothing.
 	for says, args := range map[string][]string{
 		"sweep.runs is 4, but was 3":                    {"--runs", "4"},
 		"the values of the etcd flags have changed":     {"--etcd-arg", "--snapshot-count=1"},
 		"policy.interval is 30m, but was 1h":            {"other.yaml"},
 		"remove one of the two options":                 {"--out", "t"},
-		"no sweep found":                                {"--resume", "nowhere"},
 		"scenario task-crash does not restore a backup": {"--procedures", "task-crash"},
 	} {
 		th.write(t, "other.yaml", strings.Replace(small, "1h", "30m", 1))

@@ -421,8 +421,8 @@ func TestReadyNeedsTheDeltasOfTheNewestBackup(t *testing.T) {
 }
 
 func TestARehearsalThatIsNotStrictDoesNotCountForAPlanThatIs(t *testing.T) {
-	s := newStatusApp(t)
-	writeInput(t, planfile.Name, smallPlan)
+	s := newReadyApp(t)
+	s.must(os.RemoveAll(defaultRunsDir))
 	s.call("test", exitHeld)
 	s.call("rehearse --strict=false", exitHeld)
 	s.call("status", exitInconclusive, "rehearsal: strict")

@@ -41,16 +41,16 @@ func (c ClusterFacts) CheckQuota(bytes int64) error {
 	return checkQuotaFits(c.files.Members, bytes)
 }
 
-// NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the files of Cluster do not state it.
-func (o Options) NodesEtcdVersion() (string, error) {
+// NodesEtcdVersion returns the etcd version of the user's nodes, or "" if the files of Cluster do not state it. settings is the
+// text of cluster.yaml.
+func (o Options) NodesEtcdVersion() (version, settings string, err error) {
 	c, err := layout.Variant{Cache: o.cache}.Load(o.Cluster, 0, nil)
 	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() {
-		return found.Cluster.EtcdVersion, nil // Validate reports the obstacles
+		c = found.Cluster // Validate reports the obstacles
+	} else if err != nil {
+		return "", "", err
 	}
-	if err != nil {
-		return "", err
-	}
-	return c.EtcdVersion, nil
+	return c.EtcdVersion, string(c.SettingsText()), nil
 }
 
 // Schedule returns the schedule of the backup job as a drill records it, or nil if none is known. images is as for Review.

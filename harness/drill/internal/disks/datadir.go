@@ -12,7 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/salted"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -87,7 +87,7 @@ func (at DataDir) parseListing(printed, manifestPath string) (manifest string, f
 		line = strings.TrimSuffix(line, "\n")
 		first, name, _ := strings.Cut(line, " ")
 		if strings.TrimSpace(name) == manifestPath {
-			manifest = salted.Of(first)
+			manifest = password.Salted(first)
 			continue
 		}
 		inode, err := strconv.ParseUint(first, 10, 64)

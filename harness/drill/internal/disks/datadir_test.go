@@ -13,7 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/internal/salted"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 const (
@@ -66,8 +66,8 @@ func TestDisksListsEtcdsFiles(t *testing.T) {
 		host inspected
 		want harness.HostDisk
 	}{
-		"etcd's":  {inspected{files: full, out: harness.Output{Stdout: listed}}, harness.HostDisk{Manifest: salted.Of(hash), Files: files, Database: true, LogHead: hex.EncodeToString(head[:])}},
-		"a young": {inspected{files: young, out: harness.Output{Stdout: listed}}, harness.HostDisk{Manifest: salted.Of(hash), Files: files}},
+		"etcd's":  {inspected{files: full, out: harness.Output{Stdout: listed}}, harness.HostDisk{Manifest: password.Salted(hash), Files: files, Database: true, LogHead: hex.EncodeToString(head[:])}},
+		"a young": {inspected{files: young, out: harness.Output{Stdout: listed}}, harness.HostDisk{Manifest: password.Salted(hash), Files: files}},
 		"a bare":  {inspected{}, harness.HostDisk{Files: []harness.DiskFile{}}},
 		"an off":  {inspected{err: fmt.Errorf("m1: %w", harness.ErrHostOff)}, harness.HostDisk{Off: true}},
 		"a sick": {inspected{out: harness.Output{ExitCode: 1, Stderr: "input/output error\n"}},

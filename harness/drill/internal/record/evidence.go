@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/salted"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/words"
 )
 
@@ -95,8 +95,8 @@ func (r *Recorder) AddHostEvent(e harness.HostEvent, at time.Duration) {
 			part := *e.Part
 			part.Host = e.Host
 			part.At = at
-			part.Content = salted.Of(part.Content)
-			part.Action = salted.Of(part.Action)
+			part.Content = password.Salted(part.Content)
+			part.Action = password.Salted(part.Action)
 			ev.Unimitated = append(ev.Unimitated, part)
 		case e.Kind == harness.HostDestroyed && !gone:
 			ev.Gone[e.Host] = at

@@ -1,4 +1,4 @@
-package salted
+package password
 
 import (
 	"crypto/rand"
@@ -9,9 +9,9 @@ import (
 
 var salt = sync.OnceValue(rand.Text)
 
-// Of returns a checksum that can be compared only within this process, and so cannot confirm a guess of a password in the
+// Salted returns a checksum that can be compared only within this process, and so cannot confirm a guess of a password in the
 // text that it is of. It does not change "".
-func Of(checksum string) string {
+func Salted(checksum string) string {
 	if checksum == "" {
 		return ""
 	}
