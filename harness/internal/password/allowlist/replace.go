@@ -23,8 +23,9 @@ func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 		if len(field) < minDenied {
 			continue
 		}
-		if last := &shown[field[0]*31+field[len(field)/2]*7+field[len(field)-1]+byte(len(field))]; *last == field || !v.hides(field) {
-			*last = field
+		slot := field[0]*31 + field[len(field)/2]*7 + field[len(field)-1] + byte(len(field))
+		if shown[slot] == field || !v.hides(field) {
+			shown[slot] = field
 			continue
 		}
 
@@ -121,4 +122,7 @@ func (v *Vocabulary) punctuation(run string, allowance int, enclosing string, tr
 }
 
 // The marks around a program's output in one of firedrill's own messages.
-const QuoteStart, QuoteEnd = "“", "”"
+const (
+	QuoteStart = "“"
+	QuoteEnd   = "”"
+)

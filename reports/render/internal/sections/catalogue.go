@@ -126,8 +126,8 @@ func (c catalogue) conditions() string {
 		}
 	}
 	var text strings.Builder
-	text.WriteString(fmt.Sprintf("The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
-		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly)))
+	fmt.Fprintf(&text, "The drills ran on %s, with etcd %s and %s. The last drill began on %s.",
+		sortedList(cores), sortedList(etcd), sortedList(builds), latest.UTC().Format(time.DateOnly))
 	for _, own := range slices.Sorted(maps.Keys(flags)) {
 		fmt.Fprintf(&text, " %s used the flags %s.", words.Count(flags[own], "drill"), code(own))
 	}
