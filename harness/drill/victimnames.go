@@ -49,8 +49,13 @@ func (o RunbookOptions) WithVictims(victims []string, survivor string) (_ Runboo
 
 // withVictimNames returns the runbook's options for the hosts that the disaster affects.
 func (p *plan) withVictimNames(o Options) (RunbookOptions, error) {
-	if !hasVictims(p.scenario) {
-		return o.Runbook, nil
+	if r := o.Runbook; !hasVictims(p.scenario) {
+		text := fmt.Sprint(r.Args, r.Input, r.Env, r.Set, r.Workdir, r.On)
+		if strings.Contains(text, victimPlaceholder) || strings.Contains(text, survivorPlaceholder) {
+			return r, hint.Add(fmt.Errorf("%s and %s have no value in the scenario %s", victimPlaceholder, survivorPlaceholder, p.scenario.Name),
+				"write the names of the hosts")
+		}
+		return r, nil
 	}
 	hostnames := hostnamesOf(p.scenario, p.layout)
 	var victims []string

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 )
 
@@ -22,5 +23,14 @@ func TestAPlanExpandsTheNamesOfItsVictims(t *testing.T) {
 		if got := fmt.Sprintf("%q", p.runbook.Options.Args); got != c.want {
 			t.Errorf("victims %v: got the arguments %s, want %s", c.victims, got, c.want)
 		}
+	}
+}
+
+func TestAPlaceholderWithoutVictimsIsRefused(t *testing.T) {
+	s := quorumLostByRunbook(t)
+	s.Choices = nil
+	_, err := newPlan(s, Options{Cluster: "../../fixtures/clusters/tls", Runbook: RunbookOptions{Args: []string{"{victim}"}}})
+	if err == nil || !strings.Contains(err.Error(), "have no value") {
+		t.Errorf("got %v, want a refusal", err)
 	}
 }

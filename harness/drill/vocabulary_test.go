@@ -55,3 +55,18 @@ func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
 		}
 	}
 }
+
+func TestTheValuesInAFileThatTheBackupJobSourcesAreNotShown(t *testing.T) {
+	job := &layout.HostJob{
+		Commands: []layout.JobCommand{{Text: "sh -c '. /etc/etcd/backup.env && /usr/local/bin/backup.sh'"}},
+		Scripts: []layout.File{
+			{Path: "/etc/etcd/backup.env", Content: []byte("#!/bin/sh\nROLE=qzvkwmxplrtb\n")},
+			{Path: "/usr/local/bin/backup.sh", Content: []byte("#!/bin/sh\nKIND=zorblingly\n")},
+		},
+	}
+	p := plan{layout: &layout.Cluster{Members: []layout.Member{{Host: "m1", Job: job}}}}
+	got := p.prepareMasking(new(password.Masker), Options{}).Text("zorblingly qzvkwmxplrtb")
+	if !regexp.MustCompile(`^zorblingly \[withheld-\w+\]$`).MatchString(got) {
+		t.Errorf("got %q, want only the script's word", got)
+	}
+}

@@ -14,7 +14,7 @@ var (
 	// topAssignment matches a line of a script that sets a variable outside of any function.
 	topAssignment = lazyregexp.New(`^((export|readonly|declare( +-\w+)*) +)?\w+=`)
 	// codeFile matches the text of a script, or of a file with Ansible's tasks. Their names are sentences, unlike those in a list of users.
-	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^- name: \S+ \S|^- (hosts|block|include_\w+|import_\w+|ansible\.[\w.]+):`)
+	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^- name: \S+ [^\s#]|^- (hosts|block|include_\w+|import_\w+|ansible\.[\w.]+):`)
 
 	variableUse = lazyregexp.New(`\$\{?[A-Z_]+\b`)
 	// plainPath captures a path of ordinary names, also after a variable or in a bucket. The path of a web address does not match.

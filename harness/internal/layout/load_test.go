@@ -248,7 +248,7 @@ Wants=etcd.service`))
 
 func TestSettingsThatHostsDoNotEnforceAreListed(t *testing.T) {
 	t.Chdir(t.TempDir())
-	write(t, unit("ExecStart=etcd\n  ProtectSystem = strict\n#Nice=-10\nNice=")+"-- n1/etc/systemd/system/backup.service --\n[Service]\nNice=19\n"+
+	write(t, unit("ExecStart=etcd\n  ProtectSystem = strict\n#Nice=-10\nNice=\nProtectHome=No")+"-- n1/etc/systemd/system/backup.service --\n[Service]\nNice=19\n"+
 		"-- n1/etc/systemd/system/service.d/io.conf --\n[Service]\nIOSchedulingClass=realtime")
 	want := []string{"/etc/systemd/system/service.d/io.conf:2: IOSchedulingClass=realtime", "/etc/systemd/system/etcd.service:3: ProtectSystem=strict"}
 	if m := load(t, "c", 0).Members[0]; !slices.Equal(m.Unenforced, want[:1]) || !slices.Equal(m.Sandboxing, want[1:]) {

@@ -42,7 +42,7 @@ func (n *node) checkNeeds() error {
 		switch line := s.last(key).onHost + ": " + key + "=" + s.last(key).value; {
 		case privileged.MatchString(key):
 			n.Unenforced = append(n.Unenforced, line)
-		case sandboxing.MatchString(key) && !slices.Contains([]string{"", "no", "false", "off", "0"}, s.last(key).value):
+		case sandboxing.MatchString(key) && !slices.Contains([]string{"", "no", "n", "false", "f", "off", "0"}, strings.ToLower(s.last(key).value)):
 			n.Sandboxing = append(n.Sandboxing, line)
 		}
 	}
