@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	etcdversion "go.etcd.io/etcd/api/v3/version"
+
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
@@ -34,6 +36,7 @@ func TestReleasedPlanWithFourStartersGivesItsDrills(t *testing.T) {
 	if err := os.Mkdir("out", 0o700); err != nil { // the run directory of the app's drills
 		t.Fatal(err)
 	}
+	p.editFile("cluster/cluster.yaml", "3.7.3", etcdversion.Version) // any other would be downloaded
 	p.call("test", exitHeld)
 
 	jobs := map[string]int{}
