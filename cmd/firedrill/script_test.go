@@ -244,9 +244,23 @@ func damage(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 // nothing: no process lives in a directory under $TMPDIR, and no drill has one.
-func nothing(ts *testscript.TestScript, neg bool, _ []string) {
+// With the argument "soon", it waits for that.
+func nothing(ts *testscript.TestScript, neg bool, args []string) {
+	left := leftovers(ts)
+	if slices.Contains(args, "soon") {
+		tick := time.Tick(50 * time.Millisecond)
+		for deadline := time.Now().Add(time.Minute); len(left) > 0 && time.Now().Before(deadline); left = leftovers(ts) {
+			<-tick
+		}
+	}
+	if (len(left) == 0) == neg {
+		ts.Fatalf("left behind: %v", left)
+	}
+}
+
+// leftovers returns the processes and directories of the script's hosts.
+func leftovers(ts *testscript.TestScript) (left []string) {
 	base := filepath.Join(ts.Getenv("TMPDIR"), "firedrill-"+strconv.Itoa(os.Geteuid()))
-	var left []string
 	roots, err := filepath.Glob("/proc/[0-9]*/root")
 	ts.Check(err)
 	for _, link := range roots {
@@ -263,7 +277,5 @@ func nothing(ts *testscript.TestScript, neg bool, _ []string) {
 			left = append(left, filepath.Join(base, e.Name()))
 		}
 	}
-	if (len(left) == 0) == neg {
-		ts.Fatalf("left behind: %v", left)
-	}
+	return left
 }
