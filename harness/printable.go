@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // workflowCommands matches the commands that a CI runner would obey if our output stands in its log. GitHub's runner reads

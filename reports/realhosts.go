@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // RealHost says which of the user's nodes a host of the drill stands for.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // RestoredBackup describes the backup from which a drill has recovered. `firedrill status` compares it with a rehearsed one.

@@ -16,10 +16,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/container"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/process"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // The hosts run this very binary: as their agent, as etcd, as its tools.

@@ -2,7 +2,7 @@ package check
 
 import (
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // BackupJobRemains holds when another host takes backups after all hosts of the user's backup job were lost for good.

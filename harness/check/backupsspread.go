@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // BackupsSpread holds when a usable file from the user's backup job would survive the disaster, whichever members were

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // BumpCoversInterval holds when the revision bump of a restore exceeds the revisions that clients use between two backups, at

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // DataStillThere holds when nothing is permanently lost, however the recovery ended. Either the cluster serves the

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // DeadStayOut holds when the cluster rejects lost hosts that are powered on again with their old disks: none of them serves

@@ -5,7 +5,7 @@ import (
 	"math"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // followsDeletion reports whether a backup was taken after a fault deleted a prefix.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // WritesSuffered is the precondition of a fault that ends no process: it must have affected the clients.

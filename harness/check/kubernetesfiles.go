@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // KubernetesFilesRestored holds when the keys and settings of Kubernetes are back on each machine after the loss of every host.

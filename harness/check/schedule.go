@@ -2,7 +2,7 @@ package check
 
 import (
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // SchedulePlayed holds when a fault schedule ran to completion, and is otherwise inconclusive. It is a required check rather

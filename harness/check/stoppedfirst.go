@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // StoppedBeforeRestore fails if a runbook in system containers replaced etcd's data directory without first stopping etcd, or

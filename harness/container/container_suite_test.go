@@ -19,8 +19,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 )
 
 func TestContainer(t *testing.T) {

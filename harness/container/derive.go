@@ -27,8 +27,8 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // derivedRepository is the repository name for images that combine the user's choice of etcd with firedrill's agent.

@@ -16,10 +16,10 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/api/types/mount"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // directSocket connects to a container through a bind-mounted Unix socket (realhost.DirectSocket) instead of docker exec. This

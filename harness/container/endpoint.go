@@ -18,7 +18,7 @@ import (
 	"github.com/cpuguy83/dockercfg"
 	"github.com/moby/moby/client"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // ErrChosen is wrapped by errors that reject the container engine that the user selected, whether or not it is reachable.

@@ -10,9 +10,9 @@ import (
 	"github.com/moby/moby/api/types/container"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/agent/disk"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent/disk"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Supports returns an error if this machine cannot inject the kinds of faults that parts selects.

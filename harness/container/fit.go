@@ -16,7 +16,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // ErrUnfit is wrapped by errors about an engine that is reachable but cannot run hosts. Sweep can still use such an engine.

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // forwarder proxies connections from a loopback port to a host's etcd through the agent, because the engine does not publish

@@ -19,8 +19,8 @@ import (
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
 
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/imagearchive"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/imagearchive"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 const (

@@ -22,7 +22,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/imagearchive"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/imagearchive"
 )
 
 var _ = Describe("the image of hosts", func() {

@@ -18,9 +18,9 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // etcdRunner runs one of etcd's programs: see realhost.Images.Etcd. Unless config is nil, it adds that as --config-file.

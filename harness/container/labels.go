@@ -5,7 +5,7 @@ package container
 import (
 	"os"
 
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 )
 
 // These labels identify the resources that firedrill creates.

@@ -25,9 +25,9 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})

@@ -11,9 +11,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // TestMain lets this binary, of which the image of hosts is made, be whatever a

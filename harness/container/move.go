@@ -15,8 +15,8 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 var _, _ optional.MovingRack = (*rack)(nil), (*realRack)(nil)

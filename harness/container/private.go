@@ -13,10 +13,10 @@ import (
 	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 var (

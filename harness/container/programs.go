@@ -17,8 +17,8 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // etcdPrograms are the names of etcd's programs.

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // rack holds the network and the hosts of one drill. It implements harness.Rack.

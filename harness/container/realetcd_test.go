@@ -12,8 +12,8 @@ import (
 	"github.com/onsi/gomega/gbytes"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // watched is a cluster of one under systemd, with the events of its host.

@@ -26,8 +26,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 // realTest is a rack of real hosts that is closed when its test ends.

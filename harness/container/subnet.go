@@ -10,7 +10,7 @@ import (
 	"net/netip"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // subnets is the range from which each drill gets a subnet of 64 addresses. RFC 2544 reserves it for network tests, so unlike

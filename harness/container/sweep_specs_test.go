@@ -16,7 +16,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 )
 
 var _ = Describe("the sweep", func() {

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // vacancies is a pool of containers whose hosts were destroyed. A replacement host with the same name reuses the container,

@@ -6,8 +6,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // application is a program that keeps its state in etcd: Kubernetes, or one that cluster.yaml declares. Each implementation

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // asksForNewest is the end of a runbook that asks for the newest backup and tells how

@@ -10,11 +10,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/bootstrap"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // breakage is an internal error that aborts a drill: an agent is lost, etcd does not start at all, or the disk is full. It is

@@ -1,6 +1,6 @@
 package drill
 
-import "github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+import "github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 
 // InputCache keeps the files and the analyses of clusters and runbooks while a command plans its drills. It does not notice later
 // changes to the files.

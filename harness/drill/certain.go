@@ -8,7 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
 )
 
 // whySkipTrials returns why a runbook's drill can skip the post-recovery tests, or "" if it cannot. To decide, it closes the

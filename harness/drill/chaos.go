@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/search"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 )
 
 // settle waits until service is stable and redundancy is restored, or until the cluster stops making progress. In the latter

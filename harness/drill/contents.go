@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
 )
 
 // leasesTimeout limits the request for a member's leases, after the member has returned its keys.

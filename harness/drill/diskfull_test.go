@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
 )
 
 // A full disk is a finding once a manual recovery has begun. Before that it is a fault of this machine.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 )
 
 // recordDown records that a host's etcd is not running, or keeps exiting. If etcd logged no reason, it looks for one in the

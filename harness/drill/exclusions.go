@@ -8,10 +8,10 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // withMatches returns the paths, and the files that match them as patterns.

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/tlsprobe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // interimEvidence returns a copy of the evidence with the current state of the cluster, so that a team can check its goals

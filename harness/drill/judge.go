@@ -7,9 +7,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

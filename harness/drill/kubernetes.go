@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // measuringLoad returns the work of a stage during which the load of other programs is measured.

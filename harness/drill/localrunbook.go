@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkLocalRunbooks returns an error if a runbook would run on this machine without the user's consent, or cannot run here.

@@ -3,8 +3,8 @@ package drill
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // OptionRule says that an option needs another one, or excludes others. Options have the names of their flags.

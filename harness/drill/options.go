@@ -7,14 +7,14 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/workload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
-	"github.com/etcd-firedrill/firedrill/harness/workload"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

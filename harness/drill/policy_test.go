@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
-	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 const (

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/standstill"
-	"github.com/etcd-firedrill/firedrill/harness/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // standstillEvery is how often the members are polled after a recovery.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkStorable returns an error for a check that does not survive storing and loading. A drill evaluates the checks that it

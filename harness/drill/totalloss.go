@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // allVictims stands for every host in Options.Victims.

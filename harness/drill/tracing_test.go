@@ -12,10 +12,10 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // TestRealHostsRecordStepsAndSightings runs the runbooks of testdata/tracing on one cluster. -rewrite renews that file.

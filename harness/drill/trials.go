@@ -13,9 +13,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 var (

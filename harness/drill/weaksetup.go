@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
 )
 
 // reportWeakSetup adds a hazard if a host has a problem before the disaster.

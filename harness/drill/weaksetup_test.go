@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
 )
 
 func TestAPodThatWasAlwaysVolatileIsNotRebooted(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // LeaveBehind makes one member miss the last writes before a disaster. The member's etcd is paused, as if its disk or

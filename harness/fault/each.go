@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // onEachHost calls damage for all selected hosts in parallel, and waits for the calls. It returns the hosts' names even if a call

@@ -9,7 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

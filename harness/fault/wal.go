@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // FlipBitInWAL flips a bit in a record in the middle of the write-ahead log's newest segment, and kills etcd. etcd repairs

@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 // A file consists of a header line that names its kind, a sequence of blocks, and an end marker called the seal.

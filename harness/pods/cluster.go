@@ -11,8 +11,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // cluster is a client for one namespace of a reachable Kubernetes cluster.

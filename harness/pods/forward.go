@@ -8,8 +8,8 @@ import (
 
 	"github.com/hashicorp/yamux"
 
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // forward tunnels connections from a local port to a host's etcd through a single exec in the host's pod. Kubernetes port

@@ -16,9 +16,9 @@ import (
 	"github.com/hashicorp/yamux"
 	"golang.org/x/sys/unix"
 
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 )
 
 // mainWord is the first argument of the commands that run in pods.

@@ -10,10 +10,10 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/klog/v2"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/onenode"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/onenode"
 )
 
 // TestMain lets this binary, of which the image of hosts is made, be whatever a pod or a test runs it as.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/tools/remotecommand"
 	"k8s.io/streaming/pkg/httpstream"
 
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // exec runs a subcommand of Main in a pod and waits for it. It uses /proc/1/exe, which works even if the firedrill binary was

@@ -11,7 +11,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Loopback blocks are 127.x.y.0/24 with x from firstOctet to lastOctet. This avoids 127.0.0.1, and also 127.0.1.1 and

@@ -9,8 +9,8 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userns"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // fence lists the namespaces that, in addition to a chroot, isolate a host from the operator's machine. The combination that

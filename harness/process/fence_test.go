@@ -19,10 +19,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/eviction"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
 
 // inFence starts this test binary as an inmate of a host whose disk is root.

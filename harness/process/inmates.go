@@ -6,7 +6,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/eviction"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 )
 
 // chrootedIn returns a rule that matches the processes chrooted into dir or a subdirectory. The root directory reliably identifies

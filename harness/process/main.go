@@ -3,7 +3,7 @@ package process
 import (
 	"os"
 
-	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/sandbox"
 )

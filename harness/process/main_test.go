@@ -13,7 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
 )
 
 // TestMain lets this binary be whatever a host or a test re-executes it as.

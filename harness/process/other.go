@@ -8,7 +8,7 @@ import (
 	goruntime "runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 var errSystem = hint.Add(errors.New("the process runtime requires Linux, but this system is "+goruntime.GOOS),

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/etcd-firedrill/firedrill/harness/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 )
 
 var _ agent.Placer = (*machine)(nil)

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/eviction"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 )
 
 var _ = Describe("a host's end", func() {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/eviction"
-	"github.com/etcd-firedrill/firedrill/harness/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/runtimetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 )
 
 func TestProcess(t *testing.T) {

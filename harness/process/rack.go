@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/agent"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 )
 
 // rackDir is the rack's subdirectory in the drill's directory.

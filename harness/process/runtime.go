@@ -12,8 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Options are the settings of a runtime. The zero value is ready to use.

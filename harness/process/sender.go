@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkSenders returns an error if the kernel cannot report the owner of a socket.

@@ -9,10 +9,10 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 )
 

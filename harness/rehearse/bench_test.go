@@ -19,14 +19,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/client"
-	"github.com/etcd-firedrill/firedrill/harness/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 const (

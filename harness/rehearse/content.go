@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/encryption"
+	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

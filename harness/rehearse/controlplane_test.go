@@ -19,11 +19,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
-	"github.com/etcd-firedrill/firedrill/harness/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/apiserverconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // controlPlane is an etcd and a real kube-apiserver without a sandbox, of which tests take backups.

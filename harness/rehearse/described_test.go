@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 )
 
 func TestARehearsalRecordsThePeerURLs(t *testing.T) {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // needsPlainEndpoints reports whether the --verify program gets ports without TLS, because it need not support certificates. If

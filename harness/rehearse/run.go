@@ -13,16 +13,16 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
-	"github.com/etcd-firedrill/firedrill/fixtures/s3server"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/s3server"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // good is a small whole snapshot.

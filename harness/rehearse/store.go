@@ -3,7 +3,7 @@ package rehearse
 import (
 	"path/filepath"
 
-	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

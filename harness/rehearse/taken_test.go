@@ -17,8 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/client"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // taken is a snapshot of an etcd in which do was done, as etcdctl saves it.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/trial"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // minFaultTolerant is the size of the smallest cluster that keeps its quorum without one member.

@@ -7,7 +7,7 @@ import (
 	"os/exec"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // maxScript is how many bytes of the --verify program are read. Words that occur in the program's text are not redacted from

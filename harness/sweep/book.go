@@ -13,10 +13,10 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/etcd-firedrill/firedrill/harness/files"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )

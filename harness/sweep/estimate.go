@@ -3,7 +3,7 @@ package sweep
 import (
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
 // ReadYAML is yamlfile.Read for a text.

@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/sections"
 )
 

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/console"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/drillclient"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/multicall"
-	"github.com/etcd-firedrill/firedrill/cmd/firedrill/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/drillclient"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/multicall"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 )
 
 // calledMain is false if TestMain does not call Main. Each host would then run the tests instead of its agent.

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
 // Addition is new content for a cluster's directory.

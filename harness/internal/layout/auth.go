@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Auth describes etcd's own authentication. All its users have the role root.

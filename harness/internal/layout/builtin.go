@@ -14,8 +14,8 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Builtins are the names of the built-in clusters.

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/jobmanifest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // CronJob is a backup job that Kubernetes runs.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 )
 
 // BaselineFile is the file of a cluster directory in which the import records the state of the nodes. Drills ignore it.

@@ -11,12 +11,12 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // inDocker is the runner for an etcd that runs in a Docker container.

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 var (

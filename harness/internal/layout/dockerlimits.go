@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkKeys refuses the keys and flags with which a drill's Docker cannot start the container.

@@ -5,7 +5,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 // FlagsAfterEdit returns the Flags that a member would have if one of its files had other content. It reads the cluster again,

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // Endpoint is the virtual IP address or the load balancer of the API servers, as in kubeadm's --control-plane-endpoint.

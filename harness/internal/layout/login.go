@@ -3,7 +3,7 @@ package layout
 import (
 	"strconv"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // Login has the user and the port that a starter runbook passes to ssh for one host. A zero field is left to ssh's

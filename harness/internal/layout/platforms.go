@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // platform describes how to recognize a way of running etcd that a drill's hosts do not support.

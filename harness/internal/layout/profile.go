@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // profileFile matches the files that a login reads: see INVOCATION in bash(1), and pam_env(8).

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // S3 describes the buckets that exist inside a drill. The workstation serves them.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // authExample matches the authentication method in cluster.yaml, and the dummy password that `cluster new` writes.

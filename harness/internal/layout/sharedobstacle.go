@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // sharedObstacle is a configuration problem that several nodes have. It is reported once, with the first node's error.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Supervisor is the program that keeps etcd running.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // System describes a node's operating system, as declared in cluster.yaml. For a field that is nil or "", the host keeps the

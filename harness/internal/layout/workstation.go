@@ -4,7 +4,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 )
 
 // Workstation describes what is added to firedrill's workstation image.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // candidate is a value that a rule has matched. If the rule has no kind, its name decides whether it is a secret.

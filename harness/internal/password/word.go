@@ -3,7 +3,7 @@ package password
 import (
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // argQuote delimits each argument when an argument list is joined into one string. No argument can contain it.

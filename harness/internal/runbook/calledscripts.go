@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 // CalledScript is a shell script that a runbook starts or sources, or the installed runbook itself.

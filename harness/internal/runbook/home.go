@@ -4,8 +4,8 @@ import (
 	"path"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // absoluteRoles matches the first directory of roles_path in ansible.cfg, if it is absolute.

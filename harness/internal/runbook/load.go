@@ -11,14 +11,14 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Options mirrors drill.RunbookOptions, which documents the fields.

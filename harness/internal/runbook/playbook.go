@@ -3,10 +3,10 @@ package runbook
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Playbook is the Kind of an Ansible playbook.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // clientWarning matches the etcdctl warning that gives the real reason for a failed request. etcdctl's final error reports only

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const keepDataFiles = "Do not delete files in etcd's data directory. A member that has lost such a file must be replaced or restored."

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // ReducedQuota names the quota with which etcd ran and the configured one, or returns "" if the drill did not reduce it.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // parseInputs reads the inputs from the command that runs a drill again. Reports from older versions have them only there.

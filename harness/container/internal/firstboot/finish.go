@@ -4,8 +4,8 @@ import (
 	_ "embed" // for the scripts
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 //go:embed finish.sh

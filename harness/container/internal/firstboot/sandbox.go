@@ -3,8 +3,8 @@ package firstboot
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 var emptiedAtBoot = lazyregexp.New(`^/(run|var/run|tmp)/`)

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
 // Bring calls bring with the local path of the newest valid backup, after skipping back valid ones. It verifies each backup

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/store"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // inventory is the last observed state of the stored backups. The job's own record does not show whether they were changed or

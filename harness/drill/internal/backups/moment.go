@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // BeforeStrike is how many backups must exist before the fault, if the scenario takes any: the newest one, and an older one

@@ -15,11 +15,11 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
-	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
 // story is a site with two backups, told in the files of testdata: something happens to them, and a recovery

@@ -13,11 +13,11 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const (

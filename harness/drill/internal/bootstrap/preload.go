@@ -12,16 +12,16 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
-	"github.com/etcd-firedrill/firedrill/harness/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Preload describes the data that the cluster has before its clients start.

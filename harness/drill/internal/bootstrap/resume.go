@@ -6,9 +6,9 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // Inherit reuses the etcd user that an earlier drill created on the same hosts.

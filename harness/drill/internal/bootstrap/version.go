@@ -9,8 +9,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/version"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // awaitJoinable waits until a member serves requests and reports a cluster version, because a new member exits if it joins

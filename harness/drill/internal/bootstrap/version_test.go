@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 func TestJoiningWaitsOnlyWhileTheClusterVersionIsUndecided(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
 // UnbumpedRevision returns the revision that a database had before --bump-revision, if that was its last change, and

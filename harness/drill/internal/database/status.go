@@ -7,7 +7,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Status is the output of etcdutl snapshot status.

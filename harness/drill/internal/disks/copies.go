@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Machines returns every machine on which a recovery may work: the hosts, and the workstation if there is one.

@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // DataDir is where a host's etcd has its data: the directory, the database and the write-ahead

@@ -6,8 +6,8 @@ import (
 	"crypto/sha256"
 	"errors"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
 // LogHead and DatabaseHead are the numbers of leading bytes that serve as a file's fingerprint. The first two pages of a

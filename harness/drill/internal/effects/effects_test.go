@@ -11,7 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 )
 
 // host has one file, and an etcd that accepts connections and never answers.

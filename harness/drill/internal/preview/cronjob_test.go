@@ -12,8 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 func TestACronJobGetsWarningsAboutItsImages(t *testing.T) {

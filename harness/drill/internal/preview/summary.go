@@ -13,8 +13,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack/scope"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

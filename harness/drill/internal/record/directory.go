@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // BackupsDir is the subdirectory of a run directory that holds locally stored backups.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Evidence returns a copy of the evidence so far. The copy shares its lists and records with the recorder, so they are

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 // HostLog writes etcd's log to hosts/<name>/etcd.log, and keeps the last lines in memory for error messages. A replacement host

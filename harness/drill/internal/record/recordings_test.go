@@ -15,9 +15,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // A failure of withholding usually means that a check or a diagnosis reads a message whose words are missing in withhold's

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 // timeline holds the drill's clock, and records events in order. Each event is written as a line of timeline.jsonl, and shown

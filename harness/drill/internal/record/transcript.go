@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 // Transcript writes transcript.txt, which shows each step's command, output and duration, as an operator would paste them into

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/stored"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // withheld returns evidence as a drill with a user's data stores it.

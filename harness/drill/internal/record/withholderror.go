@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // WithholdInError applies filter, a method of withhold.Filter, to the message of err. The hint is left unchanged, and

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // errCut cancels a step that the drill deliberately interrupts.

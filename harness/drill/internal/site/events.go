@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // NoteLost aborts the drill if err means that a host's agent is lost. It is for callers that treat all other errors as

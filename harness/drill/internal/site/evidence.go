@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // HostEvidence describes each host for the evidence: its URLs and names, problems with its manifests, and the faults that are

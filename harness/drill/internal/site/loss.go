@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // LoseForGood marks the affected hosts that are powered off as permanently lost. The documented procedures assume that they are

@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // Move powers hosts off, and on again at new addresses. fault.ChangeAddresses calls it.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 )
 
 // provisionOther creates a host without etcd. Faults and post-recovery tests do not affect it.

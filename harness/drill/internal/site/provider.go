@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubernetes"
 )
 
 // Provider implements everything that depends on the kind of host. A drill's plan chooses one of the implementations in

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // minFree is the percentage of a disk that a recovery must leave free. Below it a kubelet evicts Pods by default.

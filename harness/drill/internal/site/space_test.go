@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 // smallDisk is a host whose disk has a capacity of 100 bytes.

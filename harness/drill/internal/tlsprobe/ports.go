@@ -18,7 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // portKind describes one kind of etcd port: the setting that configures it, and a request that it serves (server/embed/serve.go

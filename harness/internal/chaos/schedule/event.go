@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
-	"github.com/etcd-firedrill/firedrill/harness/nearest"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 )
 
 // maxPause limits an event's "for" and "after" durations, because the clients' writes accumulate during them.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Limits restricts schedules to those that the hosts can run. The zero value allows everything except upgrades.

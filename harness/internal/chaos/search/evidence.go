@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // evidence is the directory of a search. Each drill gets a directory of its own there, so that one can be removed even if the

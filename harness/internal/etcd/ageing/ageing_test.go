@@ -15,10 +15,10 @@ import (
 	"go.etcd.io/etcd/server/v3/storage/wal/walpb"
 	"go.uber.org/zap"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
-	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
 func TestMain(m *testing.M) {

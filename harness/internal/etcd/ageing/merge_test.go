@@ -10,8 +10,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"golang.org/x/crypto/bcrypt"
 
-	"github.com/etcd-firedrill/firedrill/harness/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 )
 
 func TestAMemberKeepsTheSetupOfItsFirstStart(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // hosts compares the supervisor settings, firewall rules and file permissions of each host that appears in both from and to.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 // Dialer is a harness.Host that can open connections from inside the host, and so can also reach ports on its 127.0.0.1.

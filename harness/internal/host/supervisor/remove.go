@@ -3,7 +3,7 @@ package supervisor
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // RemoveScript returns a command that removes a directory. Mount points cannot be removed, so it fails only if a file remains.

@@ -7,7 +7,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 )
 
 // Start starts etcd with flags, overridden by changes ("name=value"), and does not wait until it serves. A system container

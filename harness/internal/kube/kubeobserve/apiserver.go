@@ -19,8 +19,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // requestTimeout bounds a request that a healthy API server answers at once.

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/dynamic"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // Clear deletes the objects that earlier observers of the same cluster have left, so that Start can create them again.

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes/programs"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // ControllersRun notes that kube-controller-manager has started or ended.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/imagearchive"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/imagearchive"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 )
 
 // nodeUsr is the path of the node's /usr in a container.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // backupJob is a scheduled command that saves a snapshot, with the keys of backup-job in cluster.yaml.

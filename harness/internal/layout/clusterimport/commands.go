@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // command is a shell command that the import may run on a node. Each <NAME> in it is a placeholder for one quoted word.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // compareJobs reports the backup jobs that have stopped or started. compareFiles covers their scripts and schedules.

@@ -3,7 +3,7 @@ package clusterimport
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // hasOutgrown allows for a fifth, because a database grows and shrinks between defragmentations. It allows at least 16 MiB, by

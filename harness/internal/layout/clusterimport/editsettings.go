@@ -8,7 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
 // settingEdit sets the value below a path of keys in cluster.yaml. The value "" removes the last key.

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // supervised identifies how etcd is started: by a unit, a static Pod, or a command that creates its container.

@@ -10,7 +10,7 @@ import (
 	"github.com/pmezard/go-difflib/difflib"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const (

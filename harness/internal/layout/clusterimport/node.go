@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // node holds everything that the import has read from one host.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const starterFacts = "/" + layout.StarterJobFacts

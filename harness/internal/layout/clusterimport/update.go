@@ -12,8 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 // update collects the changes to a directory, so that nothing is written before everything is compared.

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkUnused returns an error unless dir is new or empty.

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
 // The names that Compose looks for without --file, in its order.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // variables is a list of NAME=VALUE. Later entries override earlier ones.

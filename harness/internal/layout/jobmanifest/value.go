@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/etcd-firedrill/firedrill/harness/yamlfile"
+	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
 // Value is a YAML node of a manifest. A missing value is empty, and has its parent's line number.

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"unicode"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 //go:embed words.txt

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 // cached returns the result of analyze, from the cluster's cache if its inputs are known there. code is the input that is

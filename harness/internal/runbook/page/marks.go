@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 const marksHint = "put <!-- firedrill: OPTIONS --> before a block; the options are on=HOST, on=each, on=workstation, lines=N-M, skip, may-fail, " +

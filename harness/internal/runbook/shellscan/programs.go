@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // row is an entry of the programs table. It assigns an action to the calls that match it.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const backupFactsHeader = "# What backup.sh knows about this node. Put your own values below the generated ones, and install the job again.\n"

@@ -5,7 +5,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // libraryEnd begins the line that follows the library in a self-contained script. The library starts after settingsEnd.

@@ -3,7 +3,7 @@ package starter
 import (
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // lineWidth is the length above which warnings and arrays are wrapped.

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Runbook is a generated script that runs on the workstation, with the plan settings needed to test it.

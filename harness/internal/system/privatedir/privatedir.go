@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
-	"github.com/etcd-firedrill/firedrill/harness/owner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Name is the name of the private directory in its owner's directory.

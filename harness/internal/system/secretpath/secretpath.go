@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Check returns an error that names only the flag, if one of its values is not the path of a file. Empty values are ignored.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Call has the fields of bastion.Call, so that each can be assigned to the other.

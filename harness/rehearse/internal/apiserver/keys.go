@@ -6,9 +6,9 @@ import (
 	"context"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	apiobject "github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // Resource counts the objects of one directory in etcd.

@@ -17,14 +17,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/apiserverconfig"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/sandbox"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userns"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // Server is a kube-apiserver.

@@ -6,8 +6,8 @@ import (
 	"io"
 	"net"
 
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // http2Preface is how a client begins an HTTP/2 connection (RFC 9113, section 3.4). No HTTP/1.1 request begins like this.

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
 // kubernetesOf returns the measurements of the recovery's effect on Kubernetes.

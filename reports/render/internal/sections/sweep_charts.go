@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
 // sweepCharts returns the chart of the restore times, and the other charts. The outage has one only if it adds something.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
 // timeline returns the course of the drill as charts and as a table. It is empty if nothing in the report has a time.

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
 // maxNamedSteps is how many steps get a lane of their own. With more, the timeline would not fit the first screen.

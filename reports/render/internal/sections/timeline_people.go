@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/render/chart"
+	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
 // peopleMoments returns the milestones of a team.

@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/jobmanifest"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // never is a valid schedule that never fires (February 31). The drill starts each run itself, and keeps the user's value of

@@ -12,9 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 const (

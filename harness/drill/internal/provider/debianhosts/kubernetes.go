@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubernetes"
 )
 
 // Nodes holds the operations that depend on whether the hosts are Kubernetes nodes.

@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/realnodes"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // Provider implements site.Provider for system containers.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/kubernetes"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubernetes"
 )
 
 // ControlPlane returns the provider itself.

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // container is a part of the CRI's Container.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 )
 
 //go:embed files/cron.sh

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/toolcalls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // explain runs a failed job again, and records its trace. The failure gets the line that starts the job, which the evaluation

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/datedname"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // How many consecutive past runs are simulated, by type of location. Buckets and volumes get fewer because they are slow: a job

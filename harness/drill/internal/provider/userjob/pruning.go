@@ -9,8 +9,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // locatePruning records in f the script line that removed the backup. To find it, it takes a new backup and repeats the scene

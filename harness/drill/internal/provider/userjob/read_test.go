@@ -15,9 +15,9 @@ import (
 	"filippo.io/age"
 	. "github.com/onsi/gomega"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/dataset"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/backupfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 

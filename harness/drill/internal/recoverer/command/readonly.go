@@ -3,8 +3,8 @@ package command
 import (
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )

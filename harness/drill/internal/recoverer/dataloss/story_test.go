@@ -14,9 +14,9 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // story is a game day in which the old cluster has lost its quorum, told in the files of testdata. No etcd

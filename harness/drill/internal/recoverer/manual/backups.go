@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/backups"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 var errUsersJob = hint.Add(fmt.Errorf("%w: the drill takes no backups itself, because cluster.yaml configures your backup job", harness.ErrNoBackup),

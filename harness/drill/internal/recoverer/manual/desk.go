@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
 
 // PrepareDesk provisions the spare hosts, opens the desk, and copies the backups to it.

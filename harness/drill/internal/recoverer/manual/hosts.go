@@ -8,7 +8,7 @@ import (
 	"os"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // listHosts prints all hosts, including those that are gone.

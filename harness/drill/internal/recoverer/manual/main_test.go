@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
 
 // To try whether something can be hidden, the desk starts this very binary.

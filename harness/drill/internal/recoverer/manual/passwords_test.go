@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // session is a manual recovery whose steps a test reports.

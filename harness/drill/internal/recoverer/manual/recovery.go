@@ -10,14 +10,14 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/effects"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/history"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
 
 // Recovery records a recovery by a runbook or a team. A documented step declares whether it replaces the cluster's history, as

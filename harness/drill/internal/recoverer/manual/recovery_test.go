@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // byHand is a manual recovery that has begun, on a site with three hosts.

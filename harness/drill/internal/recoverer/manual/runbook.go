@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // runbook is a recovery by a program of the user's own.

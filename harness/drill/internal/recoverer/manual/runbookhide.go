@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
 
 // hide makes the evidence directory appear empty to the runbook. If the operating system does not allow that, it warns, before

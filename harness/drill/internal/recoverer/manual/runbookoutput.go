@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // Limits on the runbook output that is streamed to the timeline. If output is omitted, the transcript also gets its beginning

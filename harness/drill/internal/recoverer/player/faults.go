@@ -9,8 +9,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
-	"github.com/etcd-firedrill/firedrill/harness/internal/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // strike injects the fault of an event. Unless the fault lasts, it also repairs it.

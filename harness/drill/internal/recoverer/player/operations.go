@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // operate performs an event that is not a fault. It calls underWay when an overlapping fault may begin.

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // replace replaces a host's member, following etcd's guide "Runtime reconfiguration". Clients use the other hosts until the new

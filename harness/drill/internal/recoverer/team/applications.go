@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 )
 
 // applicationsOnWall returns the current state of the declared applications, for the dashboard.

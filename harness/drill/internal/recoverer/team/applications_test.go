@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 )
 
 func TestWallCountsAnApplicationsOutageFromTheStrike(t *testing.T) {

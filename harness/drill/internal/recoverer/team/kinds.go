@@ -6,9 +6,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 )
 
 // kinds returns the faults that the facilitator can aim at a host in this game day.

@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/crew"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

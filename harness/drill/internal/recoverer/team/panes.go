@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // capturePanes prints the end of each pane of tmux, with wrapped lines joined, and a form feed after it.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/dataloss"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
-	"github.com/etcd-firedrill/firedrill/harness/hint"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // facilitator is the name recorded for the facilitator's actions. No player can use it.

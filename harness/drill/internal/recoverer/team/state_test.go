@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
-	"github.com/etcd-firedrill/firedrill/harness/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // rules is a game day whose clock a test sets.

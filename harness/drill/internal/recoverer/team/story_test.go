@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // TestStories tells game days in testdata/gameday. A line of a story is what happens: when, by whom, and

@@ -8,7 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // The parts of Ansible's message about an error outside of a task. From version 2.19 it begins with "[ERROR]:", and names the

@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // tlsFiles are the certificates and the TLS keys of a runbook's project.

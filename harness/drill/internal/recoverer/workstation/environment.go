@@ -3,7 +3,7 @@ package workstation
 import (
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 )
 
 // environmentFile sets the variables of --env. These are not arguments, because ps and `pgrep -f` would see those.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
-	"github.com/etcd-firedrill/firedrill/harness/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // outerFrame is the suffix with which files/trace.bash marks distant callers. Timing needs them, but messages omit them.

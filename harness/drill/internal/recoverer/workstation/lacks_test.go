@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 )
 
 // networkMeter counts the bytes that all machines receive while a runbook runs. It reads the kernel's counters, so it covers

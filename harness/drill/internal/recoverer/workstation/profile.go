@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
-	"github.com/etcd-firedrill/firedrill/harness/words"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // profile records when each line of a runbook runs.

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/traced"
-	"github.com/etcd-firedrill/firedrill/harness/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // executedCommand is a command of a script, with its own output.

@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

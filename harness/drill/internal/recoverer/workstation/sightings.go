@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 

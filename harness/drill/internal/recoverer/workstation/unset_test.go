@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/lack/scope"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack/scope"
 )
 
 // missedBy returns the variables that count as lacks of a shell that has ended.

@@ -16,9 +16,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/plain"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
+	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wait"
-	"github.com/etcd-firedrill/firedrill/harness/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // Host is a fake harness.Host with in-memory files.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/derived"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 )
 
 // starters are the ways in which a drill starts a harmless script, which is in $SCRIPT and begins in line 2.

@@ -1,0 +1,100 @@
+package cli
+
+import (
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/sweep"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports/render"
+)
+
+func (a *app) checkCommand() *cobra.Command {
+	c := &cobra.Command{
+		Use:   "check DIR",
+		Short: "show the result of the last command or of one drill",
+		Long: "Re-evaluate stored evidence, and print the result. No cluster is started. If DIR is the directory of all runs, such as\n" +
+			"firedrill-runs, the result covers every drill of the last command. DIR can also be the directory of one drill.\n\n" +
+			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.",
+		Example: `  # Show the result of the last command
+  firedrill check firedrill-runs
+
+  # Show every check result of the last drill
+  firedrill check firedrill-runs/latest --verbose`,
+		Args: usage.OneArg,
+		RunE: func(_ *cobra.Command, args []string) error {
+			if exists(filepath.Join(args[0], sweep.ResultFile)) && !batch.HasJournal(args[0]) {
+				return a.checkSweep(args[0])
+			}
+			if batch.HasDrills(args[0]) {
+				return a.checkLastCommand(args[0])
+			}
+			return a.checkDrill(args[0])
+		},
+	}
+	a.console.AddFormatFlags(c)
+	a.verboseFlag(c)
+	return c
+}
+
+func (a *app) checkDrill(dir string) error {
+	report, err := a.rejudge(dir)
+	if err != nil {
+		return err
+	}
+	a.code = codeOf(report.Verdict)
+	err = a.console.Result(a.console.Summary(report), console.Line(report))
+
+	oneOfSeveral := report.Batch != nil && report.Batch.Drills() > 1
+	if oneOfSeveral && filepath.Base(dir) == "latest" {
+		a.console.Say("\nThis is only the last of several drills. `firedrill check %s` shows them all.", words.Quote(filepath.Dir(filepath.Clean(dir))))
+	}
+	return err
+}
+
+func (a *app) checkSweep(dir string) error {
+	result, err := sweep.Read(dir)
+	if err != nil {
+		return err
+	}
+	return a.showSweep(&policyOptions{}, result)
+}
+
+func (a *app) checkLastCommand(dir string) error {
+	last, err := batch.LastCommand(dir, a.rejudge, a.console.Say)
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case last.Rehearsal != nil:
+		return a.showRehearsal(*last.Rehearsal, a.console.Style)
+	case last.Search != nil:
+		return a.showSearch(*last.Search)
+	case last.SweepDir != "":
+		return a.checkSweep(filepath.Join(dir, last.SweepDir))
+	}
+	return a.showCheckedDrills(last.Drills)
+}
+
+func (a *app) showCheckedDrills(outcomes []render.Outcome) error {
+	a.judge(outcomes)
+	if len(outcomes) == 1 && outcomes[0].Err == nil {
+		return a.console.Result(a.console.Summary(outcomes[0].Report), console.Line(outcomes[0].Report))
+	}
+
+	var text strings.Builder
+	if a.console.Verbose {
+		for _, report := range batch.Reports(outcomes) {
+			text.WriteString(a.console.Summary(report) + "\n")
+		}
+	}
+	text.WriteString(a.console.Style.Table(outcomes))
+	return a.console.Result(text.String(), func(w io.Writer) error { return writeReports(w, outcomes) })
+}

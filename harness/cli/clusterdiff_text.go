@@ -1,0 +1,78 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
+)
+
+// diffSections lists the findings of a comparison.
+func diffSections(diff drill.ClusterDiff) string {
+	return diffSection("notes", diff.Notes) +
+		diffSection("your own edits, which drills use but the nodes do not have", diff.Edits) +
+		diffSection("updated", diff.Updated) +
+		diffSection("differences", diff.Differences) +
+		diffSection("not read", diff.Unread)
+}
+
+func diffSection(title string, findings []drill.DiffFinding) string {
+	if len(findings) == 0 {
+		return ""
+	}
+	if slices.ContainsFunc(findings, func(f drill.DiffFinding) bool { return len(f.Lines) > 0 }) {
+		title += " (- directory, + node)"
+	}
+
+	var text strings.Builder
+	fmt.Fprintf(&text, "%s:\n", title)
+	for _, f := range joinHostsOf(findings) {
+		fmt.Fprintf(&text, "  %s\n", clusterdiff.Finding{Host: f.Host, Text: strings.ReplaceAll(f.Text, "\n", " ")})
+		for _, line := range f.Lines {
+			fmt.Fprintf(&text, "    %s\n", line)
+		}
+	}
+	return text.String() + "\n"
+}
+
+// joinHostsOf combines the findings that differ only in their host.
+func joinHostsOf(findings []drill.DiffFinding) (joined []drill.DiffFinding) {
+	for _, f := range findings {
+		at := slices.IndexFunc(joined, func(other drill.DiffFinding) bool { return other.Text == f.Text && slices.Equal(other.Lines, f.Lines) })
+		if at < 0 {
+			joined = append(joined, f)
+		} else {
+			joined[at].Host += ", " + f.Host
+		}
+	}
+	return joined
+}
+
+// diffSummary returns the verdict, and each piece of advice once.
+func diffSummary(dir string, diff drill.ClusterDiff) string {
+	var summary string
+	switch verdict := diffVerdict(diff); {
+	case verdict == clusterdiff.Changed:
+		summary = fmt.Sprintf("CHANGED  %s between %s and its nodes", words.Count(len(diff.Differences), "difference"), dir)
+	case verdict == clusterdiff.Incomplete:
+		summary = "INCOMPLETE  " + dir + " may differ from its nodes, because not everything could be read"
+	case len(diff.Updated) > 0:
+		summary = "UPDATED  " + dir + " now matches its nodes"
+	default:
+		summary = "UNCHANGED  " + dir + " matches its nodes"
+	}
+	if len(diff.Edits) > 0 {
+		summary += ", apart from " + words.Count(len(diff.Edits), "edit") + " of yours"
+	}
+
+	lines := []string{summary}
+	for _, f := range slices.Concat(diff.Unread, diff.Differences, diff.Updated, diff.Notes) {
+		if line := "hint: " + f.Advice; f.Advice != "" && !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	return strings.Join(lines, "\n") + "\n"
+}

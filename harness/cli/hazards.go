@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+)
+
+// hazardNames returns the sorted names of the checks that a drill can have as hazards.
+func hazardNames() []string {
+	hazards := append([]harness.Check{
+		check.RevisionsUnique{}, check.WatcherInformed{}, check.CachesFresh{}, check.OldTokensWork{},
+		check.RestartKeepsMembers{}, check.DeadStayOut{}, check.NoSplitBrain{}, check.PeerURLKept{}, check.EndpointsComplete{},
+		check.BackupsSpread{}, check.StoppedBeforeRestore{}, check.WipedMembersReplaced{},
+		check.BackupsContinue{}, check.BackupJobRemains{}, check.BumpCoversInterval{}, check.SetupSurvivesReboot{},
+		check.KubernetesFilesRestored{},
+	}, check.OfKubernetes()...)
+
+	names := make([]string, len(hazards))
+	for i, hazard := range hazards {
+		names[i] = hazard.Name()
+	}
+	slices.Sort(names)
+	return names
+}
+
+// validateHazard returns an error if a value of --accept-hazard is not the name of a hazard. An empty value accepts nothing.
+// Stored plans and commands also name the note, which has no effect.
+func validateHazard(name string) error {
+	known := hazardNames()
+	if config.IsEmpty(name) || name == harness.LeaseNote || slices.Contains(known, name) {
+		return nil
+	}
+	return usage.Unknown("hazard", name, known, "the hazards are "+strings.Join(known, ", "))
+}

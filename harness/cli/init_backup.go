@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/recovery"
+)
+
+// suppliedJob says what init has done about a cluster without `backup-job`.
+type suppliedJob struct {
+	files   []string // the new ones, by their paths from the plan's directory
+	warning string   // why there are none
+}
+
+func noJobBecause(reason string) suppliedJob {
+	return suppliedJob{warning: "no backup job was added, because " + reason}
+}
+
+// jobOffer says whether a cluster can get the starter job. It is empty if the cluster has that job.
+type jobOffer struct {
+	add       func() (names []string, _ error) // writes the job into the cluster's directory; nil: it must not be added
+	refusal   string
+	hasOwnJob bool
+}
+
+func (a *app) backupJobFor(dir *planfile.Directory, cluster string) (jobOffer, error) {
+	if slices.Contains(builtInClusters, cluster) {
+		return jobOffer{refusal: cluster + " is a built-in cluster; `firedrill init DIR --from HOSTS` adds one for your nodes"}, nil
+	}
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(a.cache))
+	if err != nil || facts.Job != "" {
+		return jobOffer{hasOwnJob: !facts.HasStarterJob()}, err
+	}
+	set, err := facts.Starters(recovery.StarterTemplates())
+	if err != nil {
+		return jobOffer{}, err
+	}
+	if reason := set.CheckNeedsBackupJob(); reason != nil {
+		return jobOffer{refusal: reason.Error()}, nil
+	}
+
+	relative, err := dir.PathToCluster(cluster)
+	if err != nil {
+		return jobOffer{}, err
+	}
+	if !filepath.IsLocal(relative) { // other plans may use it
+		return jobOffer{refusal: cluster + " is outside the plan's directory; to get one, run init in a directory that contains it"}, nil
+	}
+	return jobOffer{add: set.AddBackupJob}, nil
+}
+
+// supplyBackupJob adds the starter job to a cluster's directory that shows no backups.
+func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job suppliedJob, err error) {
+	offer, err := a.backupJobFor(dir, cluster)
+	if offer.refusal != "" {
+		return noJobBecause(offer.refusal), nil
+	}
+	if offer.add == nil {
+		return job, err
+	}
+	relative, err := dir.PathToCluster(cluster)
+	if err != nil {
+		return job, err
+	}
+	if err := errors.Join(a.checkRunbooksAbsent(dir), dir.CheckBackupFilesAbsent(), dir.CheckWorkflow(relative)); err != nil {
+		return job, err
+	}
+
+	names, err := offer.add()
+	a.cache = new(drill.InputCache) // the cluster has changed
+	if errors.Is(err, starter.ErrNoFit) {
+		return noJobBecause(err.Error() + "; to get one, correct that, delete the new files, and run init again"), nil
+	}
+	if err != nil {
+		return job, fmt.Errorf("add a backup job to %s: %w", cluster, err)
+	}
+	job.files = pathsIn(relative, names)
+	return job, nil
+}
+
+// mentionIn adds to a later error of init that the cluster's directory has changed.
+func (j suppliedJob) mentionIn(err error, cluster string) error {
+	if len(j.files) == 0 {
+		return err
+	}
+	return hint.Add(err, "a backup job was already added to %s and its cluster.yaml; the next init uses it", cluster)
+}
+
+// describeBackups fills in what a plan and its README say about the backups. The draft has the cluster's path from the plan.
+func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Kubernetes: draft.Kubernetes}.WithCache(a.cache))
+	if err != nil {
+		return err
+	}
+	set, err := facts.Starters(recovery.StarterTemplates())
+	if err != nil {
+		return err
+	}
+	draft.BackupLocations = set.BackupLocations()
+	if draft.StarterFiles[planfile.Installer] != "" {
+		draft.StarterJob = &planfile.StarterJob{
+			Settings:       set.BackupSettings(),
+			InstallCommand: set.InstallCommands(path.Dir(planfile.BackupSettings), draft.Cluster),
+			UnsavedKeys:    set.UnsavedKeys(),
+		}
+	}
+	return nil
+}
+
+const moreOnInstalling = "For S3 and for monitoring, read `firedrill help install-the-backup-job`."
+
+// howToInstall explains the starter job. An import or an earlier init may have put it into the cluster's directory.
+func howToInstall(draft planfile.Draft, job suppliedJob) string {
+	if len(job.files) == 0 {
+		return fmt.Sprintf("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
+			"Otherwise, fill in that file, and run: %s\n"+moreOnInstalling, draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
+	}
+	return fmt.Sprintf("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
+		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
+		"     With age 1.4 or later, add -pq=false, so that an older age on the nodes can use the key.\n"+
+		"  2. Set the destination and the public key in %s.\n"+
+		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s\n"+moreOnInstalling,
+		draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
+}

@@ -1,0 +1,146 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// plannedReplacements are the kinds of replacement in a new plan. Each starter runbook also supports a prepared machine.
+var plannedReplacements = map[string][]harness.Replacement{
+	"quorum-lost": {harness.ReplacementPrepared, harness.ReplacementBooted, harness.ReplacementNone},
+	"member-lost": {harness.ReplacementBooted, harness.ReplacementNew},
+}
+
+// plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. The plan has the
+// user's names of these hosts.
+var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
+
+// chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
+func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
+	if draft.Replacement == "" {
+		for _, kind := range plannedReplacements[runbook.Disaster] {
+			if kind == harness.ReplacementBooted && runbook.Disaster == "quorum-lost" && runbook.RejoinsAtBoot {
+				const reason = "with initial-cluster-state=existing, an empty member rejoins a survivor before a runbook can act"
+				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
+			} else {
+				runbook.Replacements = append(runbook.Replacements, kind)
+			}
+		}
+	}
+
+	if runbook.Disaster == "member-lost" && draft.StarterFiles[planfile.Installer] != "" {
+		if draft.Replacement == "" {
+			runbook.Replacements = append(runbook.Replacements, harness.ReplacementEmpty)
+		}
+		runbook.Input = append(runbook.Input, "yes") // asked only before an empty machine gets the files of its archive
+	}
+
+	victim, hasOneVictim := plannedVictims[runbook.Disaster]
+	if !hasOneVictim {
+		return nil
+	}
+	sc, err := a.named(runbook.Disaster)
+	if err != nil {
+		return err
+	}
+	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft).WithCache(a.cache))
+	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
+		runbook.Victim = hostnames[victim]
+	}
+	return nil
+}
+
+// omitRefused removes the replacements and the disasters that a drill would refuse for the cluster, and returns a warning for each.
+func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) {
+	dir, err := os.MkdirTemp("", "firedrill-starter-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+
+	// These refusals do not depend on the script's text, which each validation would analyze again.
+	path := filepath.Join(dir, "empty.sh")
+	if err := os.WriteFile(path, []byte("#!/bin/bash\ntrue\n"), 0o700); err != nil {
+		return nil, err
+	}
+
+	var kept []planfile.Runbook
+	var omitted []planfile.Omission
+	for _, runbook := range draft.Runbooks {
+		disaster := starterDisaster(runbook.Disaster, path, runbook.Runbook)
+
+		var accepted []harness.Replacement
+		for _, kind := range runbook.Replacements {
+			if reason := a.whyRefused(*draft, disaster, kind); reason != "" {
+				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
+			} else {
+				accepted = append(accepted, kind)
+			}
+		}
+		runbook.Replacements = accepted
+
+		if len(accepted) == 0 { // the cluster's default applies
+			if reason := a.whyRefused(*draft, disaster, ""); reason != "" {
+				omitted = append(omitted, planfile.Omission{Disaster: runbook.Disaster, Reason: reason})
+				warnings = append(warnings, runbook.Disaster+" cannot be drilled: "+reason)
+				continue
+			}
+		}
+		for _, refused := range runbook.Refused {
+			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
+		}
+		runbook.LosesBackupJob = a.losesBackupJob(*draft, runbook, disaster)
+		if runbook.LosesBackupJob {
+			warnings = append(warnings, runbook.Disaster+" can leave no host that takes backups, so the plan accepts the hazard backup-job-remains; "+
+				"run the backup job on every member to avoid it")
+		}
+		kept = append(kept, runbook)
+	}
+
+	if len(kept) == 0 && len(omitted) > 0 { // the user must correct the cluster, and then needs the whole plan
+		return []string{"no drill can run yet: " + omitted[0].Reason}, nil
+	}
+	draft.Runbooks = kept
+	draft.Omitted = append(draft.Omitted, omitted...)
+	return warnings, nil
+}
+
+// whyRefused returns why a drill refuses a disaster with a replacement, or "". It tries all victims, because --victim and a game
+// day may choose any. It ignores problems of this machine, because the plan may run on another.
+func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind harness.Replacement) string {
+	options := optionsOfDraft(draft).WithCache(a.cache)
+	options.Replacement = kind
+	jobs, err := a.runbookJobs(disaster, options, []string{eachVictim})
+	for _, j := range jobs {
+		if err = a.validate(j.Scenario, j.Options); err != nil {
+			break
+		}
+	}
+	if errors.Is(err, drill.ErrUnsuited) {
+		return drill.WhyUnsuited(err)
+	}
+	return ""
+}
+
+// losesBackupJob reports whether a drill of a runbook, with any victim, ends without the hosts of the backup job.
+func (a *app) losesBackupJob(draft planfile.Draft, runbook planfile.Runbook, disaster planfile.Disaster) bool {
+	if !draft.HasBackupJob || !draft.HostsStayAway(runbook) {
+		return false
+	}
+	options := optionsOfDraft(draft).WithCache(a.cache)
+	options.Replacement = harness.ReplacementNone
+	jobs, _ := a.runbookJobs(disaster, options, []string{eachVictim}) // a refused drill has no hazards
+	return slices.ContainsFunc(jobs, func(j batch.Job) bool {
+		checks, _ := drill.Checks(j.Scenario, j.Options)
+		return slices.Contains(checks.Hazards, check.BackupJobRemains{}.Name())
+	})
+}

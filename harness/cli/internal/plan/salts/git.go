@@ -1,0 +1,74 @@
+package salts
+
+import (
+	"context"
+	"errors"
+	"path/filepath"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/repository"
+)
+
+var errUncommitted = errors.New("not all of them are committed")
+
+// CheckCommitted returns nil if the last commit of a plan's repository has the plan and these files as they are now. Its error
+// completes a sentence about them, and may be repository.ErrNoGit.
+//
+// It compares the bytes, because `git status` also accepts a file that a filter encrypts, or that is assumed to be unchanged.
+func CheckCommitted(ctx context.Context, plan string, files []string) error {
+	err := compareWithCommit(ctx, append([]string{plan}, files...))
+	if err == nil || errors.Is(err, repository.ErrNoGit) {
+		return err
+	}
+	return errUncommitted // also without a repository, or without a commit
+}
+
+// compareWithCommit uses the repository of the first file.
+func compareWithCommit(ctx context.Context, files []string) error {
+	var paths []string
+	for _, file := range files {
+		path, err := repository.Resolve(file)
+		if err != nil {
+			return err
+		}
+		paths = append(paths, path)
+	}
+	dir := filepath.Dir(paths[0])
+	committed, err := committedObjects(ctx, dir)
+	if err != nil {
+		return err
+	}
+	out, err := repository.Git(ctx, dir, strings.Join(paths, "\n"), "hash-object", "--no-filters", "--stdin-paths")
+	objects := strings.Fields(out)
+	if err != nil || len(objects) != len(paths) {
+		return errUncommitted
+	}
+
+	for i, path := range paths {
+		if committed[path] != objects[i] {
+			return errUncommitted
+		}
+	}
+	return nil
+}
+
+// committedObjects returns the object ID of each file in the last commit, by its absolute path.
+func committedObjects(ctx context.Context, dir string) (map[string]string, error) {
+	root, err := repository.Git(ctx, dir, "", "rev-parse", "--show-toplevel")
+	if err != nil {
+		return nil, err
+	}
+	tree, err := repository.Git(ctx, dir, "", "ls-tree", "-r", "-z", "--full-tree", "HEAD")
+	if err != nil {
+		return nil, err
+	}
+
+	objects := map[string]string{}
+	for entry := range strings.SplitSeq(tree, "\x00") {
+		header, name, _ := strings.Cut(entry, "\t")
+		if _, object, isFile := strings.Cut(header, " blob "); isFile {
+			objects[filepath.Join(root, name)] = object
+		}
+	}
+	return objects, nil
+}

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+)
+
+// checkRules returns an error if options of a command exclude each other, or if one needs another that is missing.
+func (a *app) checkRules(h *hostFlags) error { return option.Check(h.command, a.optionsInUse(h)) }
+
+// optionsInUse returns the options of a command that have an effective value.
+func (a *app) optionsInUse(h *hostFlags) option.Values {
+	values := option.Values{}
+	h.flags.VisitAll(func(f *pflag.Flag) {
+		if texts := effectiveValues(f); len(texts) > 0 {
+			values[f.Name] = option.Value{Words: hostList(strings.Join(texts, ",")), Source: a.sourceOf(f)}
+		}
+	})
+	if h.ignoresEtcdVersion() {
+		delete(values, "etcd-version")
+		delete(values, "etcd-mirror")
+	}
+	return values
+}
+
+// effectiveValues returns the values of a flag. It returns none for a flag that is unset, empty or switched off.
+func effectiveValues(f *pflag.Flag) []string {
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		return list.GetSlice()
+	}
+	text := f.Value.String()
+	unset := !f.Changed && text == f.DefValue // a resumed sweep sets flag values without setting Changed
+	off := f.Value.Type() == "bool" && text == "false"
+	neutral := text == "" || text == option.Named(f.Name).Neutral
+	if unset || off || neutral {
+		return nil
+	}
+	return []string{text}
+}
+
+func (a *app) sourceOf(f *pflag.Flag) option.Source {
+	switch {
+	case !config.Given(f):
+		return option.File
+	case a.isDefault("--" + f.Name):
+		return option.Variable
+	}
+	return option.Typed
+}

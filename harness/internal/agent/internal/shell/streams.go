@@ -1,0 +1,150 @@
+//go:build linux
+
+package shell
+
+import (
+	"errors"
+	"io"
+	"os"
+	"os/exec"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/child"
+)
+
+// feedLinger is how long the input pipe stays open after a copy error. Its readers are being killed, and must not mistake the
+// error for EOF. It is shorter than cancelLinger, so that a blocked read returns in time even if deadlines no longer work, as
+// happens once the descriptor was passed to a program.
+const feedLinger = cancelLinger / 2
+
+// feed returns a pipe with the content of in, because a program needs a file as its standard input. Call end when the pipe
+// is no longer read.
+func feed(in io.Reader) (file *os.File, end func(), err error) {
+	file, to, err := os.Pipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	over := make(chan struct{})
+	go func() {
+		defer to.Close()
+		if _, err := io.Copy(to, in); err == nil {
+			return
+		}
+		select {
+		case <-over:
+		case <-time.After(feedLinger):
+		}
+	}()
+	return file, func() {
+		_ = file.Close()
+		close(over)
+		_ = to.Close() // ends a write to a pipe that something holds open
+	}, nil
+}
+
+// connectOutput sets a command's standard output and error. Call flush when the program has exited, or could not be started.
+// Later writes fail with EPIPE, or are discarded if dropLater is set.
+func connectOutput(cmd *exec.Cmd, stdout, stderr io.Writer, dropLater bool) (flush func(), err error) {
+	var outlets []*outlet
+	flush = func() {
+		for _, o := range outlets {
+			o.end()
+		}
+	}
+	asFile := func(w io.Writer) (io.Writer, error) {
+		if file, ok := w.(*os.File); ok {
+			return file, nil
+		}
+		o, err := newOutlet(w, dropLater)
+		if err != nil {
+			flush()
+			return nil, err
+		}
+		outlets = append(outlets, o)
+		return o.theirs, nil
+	}
+	cmd.Stdout, err = asFile(stdout)
+	if stderr == stdout { // 2>&1: one pipe keeps the order
+		cmd.Stderr = cmd.Stdout
+	} else if err == nil {
+		cmd.Stderr, err = asFile(stderr)
+	}
+	return flush, err
+}
+
+// outlet copies a program's output to a writer. A slow writer slows the program down, and no output is dropped.
+type outlet struct {
+	to            io.Writer
+	ours, theirs  *os.File
+	holds         int // capacity of the pipe in bytes
+	ended         atomic.Bool
+	done, flushed chan struct{} // closed when pump and end return
+}
+
+func newOutlet(to io.Writer, dropLater bool) (*outlet, error) {
+	ours, theirs, err := os.Pipe()
+	if err != nil {
+		return nil, err
+	}
+	o := &outlet{to: to, ours: ours, theirs: theirs, done: make(chan struct{}), flushed: make(chan struct{})}
+	if o.holds, err = pipeSize(ours); err != nil {
+		return nil, errors.Join(err, ours.Close(), theirs.Close())
+	}
+	go func() {
+		defer ours.Close()
+		o.pump()
+		if dropLater {
+			<-o.flushed
+			_ = ours.SetReadDeadline(time.Time{})
+			_, _ = io.Copy(io.Discard, ours)
+		}
+	}()
+	return o, nil
+}
+
+func pipeSize(pipe *os.File) (bytes int, err error) {
+	raw, err := pipe.SyscallConn()
+	if err != nil {
+		return 0, err
+	}
+	var refused error
+	err = raw.Control(func(fd uintptr) { bytes, refused = unix.FcntlInt(fd, unix.F_GETPIPE_SZ, 0) })
+	return bytes, errors.Join(err, refused)
+}
+
+// pump copies until the pipe ends. A process that left the program's group may hold the pipe open. So after the program's
+// exit, pump reads at most the pipe's capacity, and waits at most child.OutputLinger.
+func (o *outlet) pump() {
+	defer close(o.done)
+	buf := make([]byte, 32<<10)
+	for left := o.holds; left > 0; {
+		ended := o.ended.Load()
+		if ended {
+			_ = o.ours.SetReadDeadline(time.Now().Add(child.OutputLinger))
+		}
+		n, err := o.ours.Read(buf)
+		if n > 0 {
+			if _, err := o.to.Write(buf[:n]); err != nil {
+				return
+			}
+		}
+		if err != nil {
+			return
+		}
+		if ended {
+			left -= n
+		}
+	}
+}
+
+// end waits for the rest of the output of a program that has exited.
+func (o *outlet) end() {
+	_ = o.theirs.Close()
+	o.ended.Store(true)
+	_ = o.ours.SetReadDeadline(time.Now().Add(child.OutputLinger))
+	<-o.done
+	close(o.flushed)
+}

@@ -1,0 +1,211 @@
+package stored
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/lack"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
+)
+
+// minTimeout is etcdctl's dial timeout, the shortest of the usual tools.
+const minTimeout = 2 * time.Second
+
+// sudoTimeout is Ansible's message for a sudo that did not answer. The hosts' sudo asks for no password, so it was slow.
+const sudoTimeout = "waiting for privilege escalation prompt"
+
+// overload excuses a recovery whose command failed because this machine was overloaded (starved). If the runbook continued after
+// that command, it applies only to a drill that would otherwise fail.
+func overload(ev *harness.Evidence, verdict harness.Verdict) *excuse {
+	reason := starvedFailure(ev)
+	if reason != "" {
+		reason += ": " + words.FirstLine(ev.Procedure.Failed)
+	} else if verdict == harness.Violated {
+		reason, _ = starvedStep(ev)
+	}
+
+	if reason == "" {
+		return nil
+	}
+	return &excuse{subject: "the recovery", reason: reason, unexplained: unexplainedByStarvation(ev)}
+}
+
+// etcdTimeout matches the last log message of an etcd that may have exited because of overload.
+var etcdTimeout = lazyregexp.New(`(?i)timeout|timed out|deadline`)
+
+// unexplainedByStarvation returns the checks whose violation cannot be blamed on a command that timed out under overload. These
+// are the checks in permanentHarm. The availability checks are added if the runbook had changed and started etcd before that
+// command, and etcd crashes for a reason other than a timeout.
+func unexplainedByStarvation(ev *harness.Evidence) []string {
+	starved := firstStarved(ev)
+	for _, host := range lack.BrokenBefore(ev, starved) {
+		exited := slices.ContainsFunc(ev.Exits, func(e harness.HostExit) bool {
+			crashed := !e.Asked && e.Code > 0
+			return e.Host == host && crashed && e.At >= ev.Marks[harness.ProcedureBegan]
+		})
+		timedOut := slices.ContainsFunc(ev.Down, func(m harness.DownMember) bool { return m.Host == host && etcdTimeout.MatchString(m.LastWords) })
+		if exited && !timedOut {
+			return append(slices.Clone(permanentHarm), check.EveryMemberServes{}.Name(), check.ServiceRestored{}.Name())
+		}
+	}
+	return permanentHarm
+}
+
+// firstStarved returns the earliest time at which overload may have interrupted a runbook's command: the start of the step that
+// starvedStep finds, or else of the runbook's last step.
+func firstStarved(ev *harness.Evidence) (at time.Duration) {
+	if reason, began := starvedStep(ev); reason != "" {
+		return began
+	}
+	for _, step := range ev.Steps {
+		if step.By != "" && traced.Works(harness.TracedCommand{Text: step.Command}) {
+			at = max(at, step.At)
+		}
+	}
+	return at
+}
+
+// machineInRecovery returns the machine's stalls and busy periods up to the end of the recovery. A running drill evaluates them
+// at that moment, so later ones are omitted to give stored evidence the same result.
+func machineInRecovery(ev *harness.Evidence) harness.MachineRecord {
+	ended, done := ev.At(harness.ProcedureEnded)
+	if !done || ev.GameDay != nil {
+		return harness.MachineRecord{}
+	}
+	m := ev.Machine
+	return harness.MachineRecord{
+		BusyPeriods: slices.DeleteFunc(slices.Clone(m.BusyPeriods), func(p harness.BusyPeriod) bool { return p.To > ended }),
+		Stalls:      slices.DeleteFunc(slices.Clone(m.Stalls), func(s harness.Stall) bool { return s.At > ended }),
+	}
+}
+
+// starvedStep describes the first step that timed out on an overloaded machine and never succeeded later, and returns when it
+// began. Without such a step, first is "".
+func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
+	machine := machineInRecovery(ev)
+	type call struct{ host, command, input string }
+	succeeded := map[call]bool{}
+	for _, step := range slices.Backward(ev.Steps) {
+		c := call{step.Host, step.Command, step.Input}
+		if !hasFailed(step) {
+			succeeded[c] = true
+			continue
+		}
+
+		isManual := step.By != ""
+		isFinalFailure := !succeeded[c]
+		isToleratedRead := step.Tolerated && step.Looks
+		if !isManual || !isFinalFailure || isToleratedRead {
+			continue
+		}
+		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) || askedOnlyLostMembers(ev, step) {
+			continue
+		}
+		if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
+			first = fmt.Sprintf("%s of %s: %s", reason, cmp.Or(step.Place, step.By), words.FirstLine(step.Command))
+			began = step.At
+		}
+	}
+	return first, began
+}
+
+// lackedQuorum reports whether quorum was lost and etcd had not been started again by the given time. A timeout is expected
+// then.
+func lackedQuorum(ev *harness.Evidence, at time.Duration) bool {
+	lost, wasLost := ev.At(harness.QuorumLost)
+	return wasLost && !slices.ContainsFunc(ev.Starts, func(s harness.HostStart) bool {
+		wasRequested := s.EtcdStart != nil && !s.Unasked
+		return wasRequested && lost < s.At && s.At < at
+	})
+}
+
+// starvedFailure describes the overload during which a recovery timed out, or returns "" if overload does not explain the
+// failure.
+func starvedFailure(ev *harness.Evidence) string {
+	began, _ := ev.At(harness.ProcedureBegan)
+	ended, done := ev.At(harness.ProcedureEnded)
+	if !done || ev.Procedure.Failure == nil || ev.GameDay != nil {
+		return ""
+	}
+
+	machine := machineInRecovery(ev)
+	if ev.Procedure.TimedOut {
+		starved := delay.StarvedDuring(machine, max(began, ended-ev.Procedure.Within), ended)
+		return cmp.Or(starved, slowedUntilDeadline(ev))
+	}
+
+	failure := *ev.Procedure.Failure
+	timedOut := delay.IsTimeout(failure.ExitCode, failure.Output)
+	// An overloaded host may run a command after the runbook has stopped waiting for it.
+	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
+
+	// An ssh that times out before it reaches its host leaves no step.
+	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
+		if reason := delay.StarvedAtTheEnd(machine, last, ended); reason != "" {
+			return reason
+		}
+	}
+
+	if step, ok := failedStep(steps, failure); ok {
+		if askedOnlyLostMembers(ev, step) {
+			return ""
+		}
+		began = step.At
+		ended = step.At + step.Took
+		timedOut = timedOut || mayHaveTimedOut(step)
+	}
+	switch {
+	case strings.Contains(failure.Output, sudoTimeout) && delay.Between(ev.Machine, began, ended).ExplainsOverrun(0):
+		return "this machine was too busy"
+	case timedOut:
+		return delay.StarvedAtTheEnd(machine, began, ended)
+	}
+	return ""
+}
+
+// failedStep returns the step that caused a failure. For a script that called `exit`, this is the last step, provided that it
+// failed.
+func failedStep(steps []harness.StepRecord, f harness.StepFailure) (_ harness.StepRecord, ok bool) {
+	for _, step := range slices.Backward(steps) {
+		hostFits := f.Host == "" || step.Host == f.Host
+		switch {
+		case !traced.Exits(f.Command):
+			if step.Number == f.Step && step.Host == f.Host {
+				return step, true
+			}
+		case step.By != "" && hostFits && traced.Works(harness.TracedCommand{Text: step.Command}):
+			return step, hasFailed(step)
+		}
+	}
+	return harness.StepRecord{}, false
+}
+
+// hasFailed reports whether a step exited with an error or did not run to its end, as when timeout(1) kills its ssh.
+func hasFailed(step harness.StepRecord) bool { return step.Output.ExitCode != 0 || step.Error != "" }
+
+// lastStepEnded returns when the last step of a runbook ended, 0 if it has none.
+func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
+	for _, step := range steps {
+		if step.By != "" {
+			at = max(at, step.At+step.Took)
+		}
+	}
+	return at
+}
+
+// mayHaveTimedOut reports whether a failed step ends with the status or the message of a timeout. A step that took as long as
+// a timeout also counts, if it was silent or was killed.
+func mayHaveTimedOut(step harness.StepRecord) bool {
+	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
+	reportsTimeout := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
+	looksLikeTimeout := (printed == "" || step.ExitUnknown) && step.Took >= minTimeout
+	return hasFailed(step) && (reportsTimeout || looksLikeTimeout)
+}
