@@ -44,7 +44,7 @@ linters:
         - name: context-keys-type
         - name: dot-imports
           # Specs read as they do in Ginkgo's own documentation.
-          exclude: ["TEST", "**/harness/runtimetest/*.go"]
+          exclude: ["TEST", "**/harness/internal/host/runtimetest/*.go"]
         - name: error-naming
         - name: error-return
         - name: error-strings

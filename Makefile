@@ -60,7 +60,7 @@ words: build
 include .ci/tables.mk
 
 # The files of firedrill init.
-EXAMPLE := cmd/firedrill/internal/planfile/example
+EXAMPLE := harness/cli/internal/plan/planfile/example
 
 lint: shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml $(EXAMPLE)/github.yml

@@ -63,4 +63,4 @@ policy-sample: build
 # The pages on flags, keys, checks and causes. They come from the code and need no drill. `make test` fails if one is out of date.
 manual:
 	$(GOTEST) -run '^TestReference' ./harness/internal/layout ./harness/internal/chaos/schedule
-	$(GOTEST) -run '^TestReference' ./reports/internal/checkdoc ./cmd/firedrill -update
+	$(GOTEST) -run '^TestReference' ./reports/internal/checkdoc ./harness/cli -update

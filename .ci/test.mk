@@ -36,9 +36,9 @@ soak: export FIREDRILL_REQUIRE ?= processes,container,kubernetes
 soak: compile-tests kubernetes
 	$(SHARDS) $(or $(SHARD:%=soak-%),soak)
 
-# Every row of cmd/firedrill/testdata/starters/matrix.txt. Run it after a change to recovery/starter.
+# Every row of harness/cli/testdata/starters/matrix.txt. Run it after a change to recovery/starter.
 test-starters: kubernetes
-	$(WITH_KUBERNETES) FIREDRILL_TEST_NEEDS=all $(GOTEST) -v -timeout 3h -run ByStarterRunbooks ./cmd/firedrill -all-starters
+	$(WITH_KUBERNETES) FIREDRILL_TEST_NEEDS=all $(GOTEST) -v -timeout 3h -run ByStarterRunbooks ./harness/cli -all-starters
 
 # Renews the recordings that PART selects. There is no default, because each renewed file stays in the history.
 recordings: $(if $(PART),compile-tests)
@@ -46,7 +46,7 @@ recordings: $(if $(PART),compile-tests)
 	$(SHARDS) -record -specs='recorded && ($(PART))'
 
 # Drops operands from the conditions that decide verdicts, and lists those that no test misses.
-MUTATED := ./harness/check/... ./harness/drill/internal/stored/... ./harness/drill/internal/lack/... ./harness/snapshot/...
+MUTATED := ./harness/check/... ./harness/internal/verdict/stored/... ./harness/internal/verdict/lack/... ./harness/internal/backup/snapshot/...
 REPLAY  := ./scenarios -test.run=^TestScenarios$$ -ginkgo.label-filter=replay -ginkgo.fail-fast
 mutants:
 	$(GO) run ./fixtures/internal/mutants $(SEED:%=-seed=%) $(COUNT:%=-count=%) -only='$(ONLY)' -then='$(REPLAY)' $(MUTATED)

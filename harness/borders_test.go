@@ -43,13 +43,13 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/hint", "ours/harness/lazyregexp", "ours/harness/nearest", "ours/harness/words", "ours/harness/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/nearest", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
 
 // realHosts are the packages that describe real hosts.
-var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/realhost", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
+var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/host/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/host/realhost", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
 
 // siteOfADrill are the packages that hold the hosts and the backups of a drill.
 var siteOfADrill = inDrill("site", "backups", "disks", "database")
@@ -65,11 +65,11 @@ func inDrill(names ...string) []string {
 
 var borders = []border{
 	{
-		from: []string{"ours/harness/hint", "ours/harness/words", "ours/harness/internal/runbook/location"}, never: []string{"ours/...", "outside/...", "os", "os/...", "net", "net/..."},
+		from: []string{"ours/harness/text/hint", "ours/harness/text/words", "ours/harness/internal/runbook/location"}, never: []string{"ours/...", "outside/...", "os", "os/...", "net", "net/..."},
 		why: "every package may import these, so they must lead nowhere",
 	},
 	{
-		from: []string{"ours/harness/lazyregexp", "ours/harness/yamlfile"}, never: []string{"ours/...", "outside/...", "os/exec", "net/..."}, save: []string{"go.yaml.in/yaml/v3"},
+		from: []string{"ours/harness/text/lazyregexp", "ours/harness/text/yamlfile"}, never: []string{"ours/...", "outside/...", "os/exec", "net/..."}, save: []string{"go.yaml.in/yaml/v3"},
 		why: "every package may import these, so they must lead nowhere",
 	},
 	{
@@ -89,24 +89,24 @@ var borders = []border{
 		why: "a check, what it reads by, and a procedure touch no file, process, network or cluster themselves",
 	},
 	{
-		from: []string{"ours/scenarios/..."}, never: []string{"ours/harness/process/...", "ours/harness/container/...", "ours/harness/pods", "ours/harness/agent/...", "ours/harness/drill/..."}, deep: true,
+		from: []string{"ours/scenarios/..."}, never: []string{"ours/harness/process/...", "ours/harness/container/...", "ours/harness/pods", "ours/harness/internal/agent/...", "ours/harness/drill/..."}, deep: true,
 		why: "a scenario names no runtime: it runs wherever hosts can be had",
 	},
 	{
-		from: []string{"ours/harness/fault/...", "ours/harness/trial/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/crew", "ours/harness/fault/...", "ours/harness/trial/...", "ours/harness/internal/..."}, deep: true,
+		from: []string{"ours/harness/fault/...", "ours/harness/internal/etcd/trial/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/fault/...", "ours/harness/internal/etcd/trial/...", "ours/harness/internal/..."}, deep: true,
 		why: "faults and trials act through the nouns, on every runtime alike",
 	},
 	{
-		from: []string{"ours/harness/ledger/..."}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/files", "ours/harness/ledger/...", "github.com/cespare/xxhash/v2"}, deep: true,
+		from: []string{"ours/harness/ledger/..."}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/ledger/...", "github.com/cespare/xxhash/v2"}, deep: true,
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/system/diskfull", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/system/diskfull", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/stored"}, never: []string{"ours/..."}, deep: true,
-		save: []string{"ours/harness", "ours/harness/check", "ours/harness/crew", "ours/harness/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/delay", "ours/harness/drill/internal/stored", "ours/harness/drill/internal/derived", "ours/harness/internal/runbook/shellscan", "ours/harness/drill/internal/lack", "ours/harness/drill/internal/traced", "ours/reports/..."},
+		from: []string{"ours/harness/internal/verdict/stored"}, never: []string{"ours/..."}, deep: true,
+		save: []string{"ours/harness", "ours/harness/check", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/ledger", "ours/harness/outage", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/delay", "ours/harness/internal/verdict/stored", "ours/harness/internal/verdict/derived", "ours/harness/internal/runbook/shellscan", "ours/harness/internal/verdict/lack", "ours/harness/internal/verdict/traced", "ours/reports/..."},
 		why:  "stored evidence is judged without a cluster",
 	},
 	{
@@ -114,59 +114,59 @@ var borders = []border{
 		why: "what a gap is is told from stored evidence alone, so that the report and the checks tell the same",
 	},
 	{
-		from: []string{"ours/harness/crew"}, never: []string{"ours/...", "outside/..."}, deep: true,
+		from: []string{"ours/harness/internal/system/crew"}, never: []string{"ours/...", "outside/..."}, deep: true,
 		why: "what keeps a panic from ending the process imports the standard library alone, so that whoever starts goroutines may import it",
 	},
 	{
-		from: []string{"ours/harness/relay"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/crew", "ours/harness/internal/wire/clip"}, deep: true,
+		from: []string{"ours/harness/internal/wire/relay"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/wire/clip"}, deep: true,
 		why: "what carries a command's streams knows neither where it runs nor who wants it, so that every way to a host is made of it",
 	},
 	{
-		from: []string{"ours/harness/agent/internal/..."}, but: []string{"ours/harness/agent/internal/boot", "ours/harness/agent/internal/crictl", "ours/harness/agent/internal/docker"}, never: []string{"ours/harness/agent/...", "ours/harness/relay", "github.com/hashicorp/yamux"},
-		save: []string{"ours/harness/agent/internal/child", "ours/harness/agent/internal/ctxio", "ours/harness/agent/internal/shim", "ours/harness/agent/internal/lifecycle"}, deep: true,
+		from: []string{"ours/harness/internal/agent/internal/..."}, but: []string{"ours/harness/internal/agent/internal/boot", "ours/harness/internal/agent/internal/crictl", "ours/harness/internal/agent/internal/docker"}, never: []string{"ours/harness/internal/agent/...", "ours/harness/internal/wire/relay", "github.com/hashicorp/yamux"},
+		save: []string{"ours/harness/internal/agent/internal/child", "ours/harness/internal/agent/internal/ctxio", "ours/harness/internal/agent/internal/shim", "ours/harness/internal/agent/internal/lifecycle"}, deep: true,
 		why: "the shell and the supervisors know neither each other nor the session: the agent connects them",
 	},
 	{
-		from: []string{"ours/harness/agent/internal/crictl"}, never: []string{"ours/harness/agent/..."}, save: []string{"ours/harness/agent/internal/kubelet"},
+		from: []string{"ours/harness/internal/agent/internal/crictl"}, never: []string{"ours/harness/internal/agent/..."}, save: []string{"ours/harness/internal/agent/internal/kubelet"},
 		why: "crictl knows only the kubelet's socket",
 	},
 	{
-		from: []string{"ours/harness/agent/internal/docker"}, never: []string{"ours/harness/agent/..."},
-		save: []string{"ours/harness/agent/internal/child", "ours/harness/agent/internal/shim", "ours/harness/agent/internal/lifecycle", "ours/harness/agent/internal/systemd"},
+		from: []string{"ours/harness/internal/agent/internal/docker"}, never: []string{"ours/harness/internal/agent/..."},
+		save: []string{"ours/harness/internal/agent/internal/child", "ours/harness/internal/agent/internal/shim", "ours/harness/internal/agent/internal/lifecycle", "ours/harness/internal/agent/internal/systemd"},
 		why:  "of the other supervisors Docker's knows only systemd, because units start dockerd and some containers",
 	},
 	{
-		from: []string{"ours/harness/eviction"}, never: []string{"ours/...", "outside/..."}, save: []string{"golang.org/x/sys/unix"}, deep: true,
+		from: []string{"ours/harness/internal/system/eviction"}, never: []string{"ours/...", "outside/..."}, save: []string{"golang.org/x/sys/unix"}, deep: true,
 		why: "what ends processes is told by a rule which, and knows neither hosts nor drills",
 	},
 	{
-		from: []string{"ours/harness/imagearchive"}, never: []string{"ours/...", "outside/..."}, deep: true,
+		from: []string{"ours/harness/internal/host/imagearchive"}, never: []string{"ours/...", "outside/..."}, deep: true,
 		why: "an archive is the same for every engine",
 	},
 	{
-		from: []string{"ours/harness/files", "ours/harness/nearest"}, never: []string{"ours/...", "outside/..."}, deep: true,
+		from: []string{"ours/harness/internal/system/files", "ours/harness/text/nearest"}, never: []string{"ours/...", "outside/..."}, deep: true,
 		why: "what both ends of a copy and all of the command line use imports the standard library alone",
 	},
 	{
-		from: []string{"ours/harness/bastion/internal/wrapper", "ours/harness/agent/internal/shim"}, never: []string{"outside/...", "net", "os/exec", "path/filepath", "regexp"}, deep: true,
+		from: []string{"ours/harness/internal/wire/bastion/internal/wrapper", "ours/harness/internal/agent/internal/shim"}, never: []string{"outside/...", "net", "os/exec", "path/filepath", "regexp"}, deep: true,
 		why: "every ssh command of a runbook, and every start of etcd, waits until one of these packages is initialized",
 	},
 	{
-		from: []string{"ours/harness/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: append([]string{"ours/harness", "ours/harness/bastion/...", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/nearest", "ours/harness/relay"}, reader...),
+		from: []string{"ours/harness/internal/wire/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
+		save: append([]string{"ours/harness", "ours/harness/internal/wire/bastion/...", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/text/nearest", "ours/harness/internal/wire/relay"}, reader...),
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{
-		from: []string{"ours/harness/gameday"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/crew"}, deep: true,
+		from: []string{"ours/harness/internal/gameday"}, never: []string{"ours/...", "outside/..."}, save: []string{"ours/harness", "ours/harness/internal/system/crew"}, deep: true,
 		why: "the pages of a game day know what they are given to show, and nothing of drills, agents and clients",
 	},
 	{
-		from: []string{"ours/cmd/firedrill/internal/sshserver"}, never: []string{"ours/...", "os/exec", "syscall"}, save: []string{"ours/harness", "ours/harness/bastion", "ours/harness/crew"},
+		from: []string{"ours/harness/cli/internal/sshserver"}, never: []string{"ours/...", "os/exec", "syscall"}, save: []string{"ours/harness", "ours/harness/internal/wire/bastion", "ours/harness/internal/system/crew"},
 		why: "the server that remote players reach starts no process, and knows neither drills nor the engine",
 	},
 	{
-		from: []string{"ours/harness/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
-		save: []string{"ours/harness", "ours/harness/crew", "ours/harness/eviction", "ours/harness/owner", "ours/harness/internal/system/ownerdir", "golang.org/x/sys/unix"}, deep: true,
+		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
+		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/owner", "ours/harness/internal/system/ownerdir", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},
 	{
@@ -182,7 +182,7 @@ var borders = []border{
 		why: "what figures can say does not depend on what they are figures of",
 	},
 	{
-		from: []string{"ours/harness/sweep"}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/crew", "ours/harness/files", "ours/harness/internal/system/runsdir", "ours/harness/outage", "ours/reports/..."}, deep: true,
+		from: []string{"ours/harness/sweep"}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/system/runsdir", "ours/harness/outage", "ours/reports/..."}, deep: true,
 		why: "a sweep keeps and orders runs, and is given the function that makes one",
 	},
 	{
@@ -190,23 +190,23 @@ var borders = []border{
 		why: "one package speaks to the container engine",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/pods", "ours/harness/kubernetes/...", "ours/harness/internal/kube/kubeobserve"}, never: []string{clientgo + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/harness/pods", "ours/harness/internal/kube/kubernetes/...", "ours/harness/internal/kube/kubeobserve"}, never: []string{clientgo + "/..."},
 		why: "one package speaks to the cluster that drills run on, and the others to the Kubernetes that is drilled",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/store"}, never: []string{minio + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/harness/internal/backup/store"}, never: []string{minio + "/..."},
 		why: "one package speaks S3, and sees the credentials for it",
 	},
 	{
-		from: []string{"ours/harness/store"}, never: []string{"ours/...", clientv3 + "/..."}, deep: true,
+		from: []string{"ours/harness/internal/backup/store"}, never: []string{"ours/...", clientv3 + "/..."}, deep: true,
 		why: "a store keeps whatever it is given, and knows no backups, hosts or drills",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/fixtures/s3server"}, never: []string{gofakes3 + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/harness/internal/backup/s3server"}, never: []string{gofakes3 + "/..."},
 		why: "one package serves S3",
 	},
 	{
-		from: []string{"ours/fixtures/s3server"}, never: []string{"ours/...", minio + "/..."}, deep: true,
+		from: []string{"ours/harness/internal/backup/s3server"}, never: []string{"ours/...", minio + "/..."}, deep: true,
 		why: "the S3 server is one that others might have written: it knows nothing of its clients",
 	},
 	{
@@ -218,7 +218,7 @@ var borders = []border{
 		why: "etcd's internals are for making fixtures, not for judging etcd",
 	},
 	{
-		from: []string{"ours/harness/internal/etcd/livecluster"}, never: []string{"ours/harness/drill/...", "ours/harness/rehearse/...", "ours/harness/ledger", "ours/harness/workload"},
+		from: []string{"ours/harness/internal/etcd/livecluster"}, never: []string{"ours/harness/drill/...", "ours/harness/rehearse/...", "ours/harness/ledger", "ours/harness/internal/etcd/workload"},
 		why: "trials get the same cluster in a drill and in a rehearsal, and it knows neither",
 	},
 	{
@@ -226,7 +226,7 @@ var borders = []border{
 		why: "a runbook and a cluster's files are read without a drill, so without its site and its record",
 	},
 	{
-		from: []string{"ours/harness/internal/chaos/..."}, never: []string{"ours/harness/drill/...", "ours/harness/observe", clientv3 + "/..."}, deep: true,
+		from: []string{"ours/harness/internal/chaos/..."}, never: []string{"ours/harness/drill/...", "ours/harness/internal/etcd/observe", clientv3 + "/..."}, deep: true,
 		why: "schedules are made and shrunk without a cluster, and a search is given the function that runs a drill",
 	},
 	{
@@ -234,11 +234,11 @@ var borders = []border{
 		why: "every reader of commands asks it, so it must lead nowhere",
 	},
 	{
-		from: realHosts, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/imagearchive", "ours/harness/internal/..."}, deep: true,
+		from: realHosts, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/host/imagearchive", "ours/harness/internal/..."}, deep: true,
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/userdir/memo"}, reader...), deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/system/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/system/userdir/memo"}, reader...), deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{
@@ -258,12 +258,12 @@ var borders = []border{
 		why: "these packages decide from their arguments alone, so they can be tested without hosts",
 	},
 	{
-		from: inDrill("..."), but: inDrill("stored"), never: []string{"ours/harness/ledger", "ours/harness/workload"},
+		from: inDrill("..."), but: inDrill("stored"), never: []string{"ours/harness/ledger", "ours/harness/internal/etcd/workload"},
 		why: "a recovery sees its site, and never what clients were told",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/runtimetest", "ours/harness/drill/internal/site/sitetest", "ours/fixtures/internal/shards"},
-		never: []string{"testing", "testing/...", "github.com/onsi/ginkgo/v2/...", "github.com/onsi/gomega/...", "ours/harness/runtimetest"},
+		from: []string{"ours/..."}, but: []string{"ours/harness/internal/host/runtimetest", "ours/harness/drill/internal/site/sitetest", "ours/fixtures/internal/shards"},
+		never: []string{"testing", "testing/...", "github.com/onsi/ginkgo/v2/...", "github.com/onsi/gomega/...", "ours/harness/internal/host/runtimetest"},
 		why:   "a drill runs from the command line, where there is no *testing.T",
 	},
 }

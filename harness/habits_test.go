@@ -34,15 +34,15 @@ var habits = []habit{
 		why: "poll a named condition and report the last observed state",
 	},
 	{
-		in: []string{"ours/..."}, but: []string{"ours/harness/lazyregexp"}, uses: []string{"regexp.MustCompile"},
+		in: []string{"ours/..."}, but: []string{"ours/harness/text/lazyregexp"}, uses: []string{"regexp.MustCompile"},
 		why: "use lazyregexp.New, because each start of the program would compile the pattern of a package's variable",
 	},
 	{
-		in: []string{"ours/..."}, but: []string{"ours/harness/client", "ours/harness/runtimetest"}, uses: []string{"clientv3.New", "clientv3.NewFromURL", "clientv3.NewFromURLs"},
+		in: []string{"ours/..."}, but: []string{"ours/harness/internal/etcd/client", "ours/harness/internal/host/runtimetest"}, uses: []string{"clientv3.New", "clientv3.NewFromURL", "clientv3.NewFromURLs"},
 		why: "one package dials etcd, so that every client has the same back-off",
 	},
 	{
-		in: []string{"ours/..."}, but: []string{"ours/harness/internal/runbook/shellscan", "ours/harness/agent/internal/shell", "ours/harness/agent/internal/crictl", "ours/reports/outline"},
+		in: []string{"ours/..."}, but: []string{"ours/harness/internal/runbook/shellscan", "ours/harness/internal/agent/internal/shell", "ours/harness/internal/agent/internal/crictl", "ours/reports/outline"},
 		uses: []string{"syntax.NewParser", "syntax.Parser"},
 		why:  "ask shellscan, so that a command has one meaning everywhere",
 	},
@@ -56,7 +56,7 @@ var habits = []habit{
 var forbiddenNames = []string{"util", "utils", "common", "helper", "helpers", "manager"}
 
 // runBeforeMain are the only packages with an init. Each makes the program's start cheaper.
-var runBeforeMain = []string{"ours/harness/bastion/internal/wrapper", "ours/harness/agent/internal/shim", "ours/fixtures/embedded/..."}
+var runBeforeMain = []string{"ours/harness/internal/wire/bastion/internal/wrapper", "ours/harness/internal/agent/internal/shim", "ours/fixtures/embedded/..."}
 
 // oldLimitName matches the unexported names that say "most", "least" or "patience" for a limit.
 var oldLimitName = regexp.MustCompile(`^((most|least)[A-Z]\w*|patience|[a-z]\w*Patience)$`)
@@ -192,8 +192,8 @@ func TestBreachesAreSeen(t *testing.T) {
 		{"harness/drill", "package drill\nfunc f() { if n = g(); n > 1 {} }", "side effect"},
 		{"harness/drill", "package drill\nfunc f() { if err = g(); err != nil {} }", ""},
 		{"harness/util", "package util", "name a package"},
-		{"harness/observe", "package observe\nimport etcd \"go.etcd.io/etcd/client/v3\"\nvar dial = etcd.New", "dials etcd"},
-		{"harness/client", "package client\nimport \"go.etcd.io/etcd/client/v3\"\nvar dial = clientv3.New", ""},
+		{"harness/internal/etcd/observe", "package observe\nimport etcd \"go.etcd.io/etcd/client/v3\"\nvar dial = etcd.New", "dials etcd"},
+		{"harness/internal/etcd/client", "package client\nimport \"go.etcd.io/etcd/client/v3\"\nvar dial = clientv3.New", ""},
 	} {
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, "x.go", c.source, parser.SkipObjectResolution)

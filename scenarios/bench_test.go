@@ -9,10 +9,10 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -160,7 +160,7 @@ func startProbe(ctx context.Context, w *watchedRuntime) *independentProbe {
 // ask tries each endpoint once, as stock clients do at first: sixty of them that
 // try again every few milliseconds would take the processor from who is measured.
 func (p *independentProbe) ask(ctx context.Context, endpoints []string) {
-	c, err := client.NewStock(endpoints, nil)
+	c, err := clientv3.New(clientv3.Config{Endpoints: endpoints, Logger: zap.NewNop()})
 	if err != nil {
 		return
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -66,7 +65,7 @@ func withKubernetes(name, scenario string, untilDisturbed bool) drillCase {
 
 func needKubernetes() {
 	GinkgoHelper()
-	if _, err := os.Stat(filepath.Join(os.Getenv(programs.Variable), programs.ControllerManager)); err != nil && !required.Is(required.Kubernetes) {
-		Skip("no programs of Kubernetes: make kubernetes builds them, and " + programs.Variable + " names their directory")
+	if _, err := os.Stat(filepath.Join(os.Getenv("KUBEBUILDER_ASSETS"), "kube-controller-manager")); err != nil && !required.Is(required.Kubernetes) {
+		Skip("no programs of Kubernetes: make kubernetes builds them, and KUBEBUILDER_ASSETS names their directory")
 	}
 }

@@ -9,8 +9,8 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -186,12 +186,25 @@ func withOtherSnapshot(d realDrill) drillCase {
 	c := d.asCase()
 	c.run = func(ctx SpecContext, _ place) reports.Report {
 		snapshot := filepath.Join(GinkgoT().TempDir(), "other.db")
-		Expect(dataset.Write(ctx, snapshot, dataset.Spec{Keys: 10, ValueSize: 64})).Error().NotTo(HaveOccurred())
+		saveSnapshotOfNewCluster(snapshot)
 		args := d.arguments()
 		at := slices.Index(args, "--preload-keys")
 		return drillAsUser(ctx, slices.Replace(args, at, at+2, "--preload-from", snapshot)...)
 	}
 	return c
+}
+
+func saveSnapshotOfNewCluster(path string) {
+	GinkgoHelper()
+	cluster := localetcd.New(GinkgoT().TempDir(), 1)
+	Expect(cluster.Start()).To(Succeed())
+	defer func() { Expect(cluster.Stop()).To(Succeed()) }()
+	for _, args := range [][]string{{"put", "/other", "value"}, {"snapshot", "save", path}} {
+		etcdctl, err := localetcd.Tool("etcdctl", append(args, "--endpoints", cluster.Endpoints()[0])...)
+		Expect(err).NotTo(HaveOccurred())
+		output, err := etcdctl.CombinedOutput()
+		Expect(err).NotTo(HaveOccurred(), "%s", output)
+	}
 }
 
 func expectUntested(reason string) func(reports.Report) {

@@ -16,15 +16,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/cli"
 	"github.com/etcd-firedrill/firedrill/harness/container"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // The hosts run this very binary: as their agent, as etcd, as its tools.
 func TestMain(m *testing.M) {
-	if bastion.Main(os.Args) || embedded.Main(os.Args) || process.Main(os.Args) {
+	if cli.RunHostProgram(os.Args) {
 		return
 	}
 	forgetDefaults()

@@ -18,7 +18,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports/statistics"
 )
@@ -34,13 +33,12 @@ func BenchmarkAnsibleRecording(b *testing.B) {
 	}
 }
 
-// BenchmarkScriptRecording times ssh-restore.sh on two databases. The ratio should be at most 1.10.
+// BenchmarkScriptRecording times ssh-restore.sh on two databases, by the size of their values. The ratio should be at most 1.10.
 func BenchmarkScriptRecording(b *testing.B) {
 	const valueSize = 512
-	for _, mebibytes := range []int64{100, 1024} {
+	for _, mebibytes := range []int{100, 1024} {
 		b.Run(fmt.Sprint(mebibytes, "MiB"), func(b *testing.B) {
-			keys, err := dataset.KeysFor(b.Context(), b.TempDir(), mebibytes<<20, valueSize)
-			NewWithT(b).Expect(err).NotTo(HaveOccurred())
+			keys := mebibytes << 20 / valueSize
 			for b.Loop() {
 				steps := timePairs(b, drill.Options{PreloadKeys: keys, ValueSize: valueSize}, "bash", "ssh-restore.sh", backup)
 				expectRecorded(b, steps, "systemctl stop etcd", 2+pairs)

@@ -81,7 +81,7 @@ func missedInterruption(ev *harness.Evidence) string {
 
 // delayExplainsLateness reports whether the procedure missed its deadline, and the load on this machine may be the reason. CPU
 // contention alone is not a reason, because a procedure that hangs uses no CPU. A runbook that was short of CPU until its
-// deadline is handled separately, in harness/drill/internal/stored.
+// deadline is handled separately, in harness/internal/verdict/stored.
 func delayExplainsLateness(d delay.Delay, p harness.ProcedureRecord, took time.Duration) bool {
 	overran := p.Completed && p.Within > 0 && took > p.Within
 	switch {

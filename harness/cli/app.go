@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -43,6 +44,7 @@ const (
 type app struct {
 	in      io.Reader // standard input for commands on hosts; may be nil
 	console console.Console
+	manual  fs.FS // has the directory "manual"
 
 	scenarios func() []harness.Scenario
 	disasters []harness.Scenario // scenarios that a runbook or a team must recover

@@ -20,7 +20,7 @@ func TestJobsUploadOnlyFilesThatCanBeMasked(t *testing.T) {
 		run/born.db run/on-its-way/1 run/kubernetes/sa.key`)
 
 	for job, key := range map[string]string{
-		"../../cmd/firedrill/internal/planfile/example/github.yml": "run", "action.yml": "run", "gitlab.yml": "script", "gitlab-dind.yml": "script",
+		"../../harness/cli/internal/plan/planfile/example/github.yml": "run", "action.yml": "run", "gitlab.yml": "script", "gitlab-dind.yml": "script",
 	} {
 		t.Run(filepath.Base(job), func(t *testing.T) {
 			steps := valuesOf(t, job, key)

@@ -178,7 +178,7 @@ func entriesOf(t *testing.T, file string) map[string]byte {
 }
 
 func TestGitHubJobsUploadTheirEvidenceAfterEveryEnding(t *testing.T) {
-	for _, file := range []string{"internal/planfile/example/github.yml", "../../fixtures/ci/action.yml"} {
+	for _, file := range []string{"internal/plan/planfile/example/github.yml", "../../fixtures/ci/action.yml"} {
 		for ending, c := range map[string]struct {
 			env  string
 			code int
@@ -297,7 +297,7 @@ func TestInitKeepsTheWorkflowOfARemovedExample(t *testing.T) {
 }
 
 func TestWorkflowOfInitUsesTheNewestPatchOfOurGo(t *testing.T) {
-	steps := stepsOf(t, "internal/planfile/example/github.yml")
+	steps := stepsOf(t, "internal/plan/planfile/example/github.yml")
 	setup := steps[slices.IndexFunc(steps, func(s githubStep) bool { return strings.HasPrefix(s.Uses, "actions/setup-go@") })]
 	line := fmt.Sprintf("\ngo %s.", setup.With["go-version"])
 	if !strings.Contains(string(readStored(t, "../../go.mod")), line) || setup.With["check-latest"] != true {

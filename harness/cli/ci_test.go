@@ -159,7 +159,7 @@ func checkCall(t *testing.T, file string, call []string) {
 }
 
 func TestWorkflowOfInitBuildsFiredrillAndSaysWhatItNeeds(t *testing.T) {
-	const workflow = "../../cmd/firedrill/internal/planfile/example/github.yml"
+	const workflow = "../../harness/cli/internal/plan/planfile/example/github.yml"
 	const variable = "FIREDRILL_REPOSITORY"
 	if s, code := withDisasters(t, "init "+t.TempDir()); code != exitHeld || !strings.Contains(s.stdout.String()+s.stderr.String(), variable) {
 		t.Errorf("init exits with %d, want 0 and a line about %s:\n%s%s", code, variable, s.stdout.String(), s.stderr.String())

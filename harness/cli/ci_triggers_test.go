@@ -105,7 +105,7 @@ func TestInitFromNodesRefusesAnotherWorkflowBeforeItImports(t *testing.T) {
 
 // Without one of these in its group, a run would cancel that of another plan, of the schedule, or of another pull request.
 func TestGitHubWorkflowsCancelOnlySupersededRuns(t *testing.T) {
-	for _, file := range []string{"internal/planfile/example/github.yml", "../../fixtures/ci/github-actions.yml"} {
+	for _, file := range []string{"internal/plan/planfile/example/github.yml", "../../fixtures/ci/github-actions.yml"} {
 		concurrency := triggersOf(t, file).Concurrency
 		for _, part := range []string{"${{ github.workflow }}", "${{ github.event_name }}", "${{ github.ref }}"} {
 			if !concurrency.Cancel || !strings.Contains(concurrency.Group, part) {

@@ -45,7 +45,7 @@ func (a *app) explainCommand() *cobra.Command {
 			sc, err := a.named(args[0])
 			if err != nil {
 				known := slices.Concat(names(a.everyScenario()), slices.Sorted(maps.Keys(terms)))
-				return usage.Unknown("scenario, check or cause", args[0], known, "for the valid names, run firedrill list, firedrill help checks or firedrill help causes")
+				return hint.Unknown("scenario, check or cause", args[0], known, "for the valid names, run firedrill list, firedrill help checks or firedrill help causes")
 			}
 			if members != 0 {
 				if err := a.validateSize(sc, members); err != nil {

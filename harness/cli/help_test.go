@@ -13,7 +13,7 @@ import (
 )
 
 func newHelpApp() *app {
-	return &app{scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades()}
+	return &app{manual: manualFiles, scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades()}
 }
 
 func allCommands(c *cobra.Command) []*cobra.Command {

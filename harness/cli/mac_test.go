@@ -17,8 +17,8 @@ const helpForMac = "`firedrill help mac`"
 // These refusals are not compiled on Linux, or never happen there, so the test reads their source.
 func TestRefusalsOnAMacPointToTheManual(t *testing.T) {
 	for _, file := range []string{
-		"fixtures/embedded/static.go", "harness/container/other.go", "harness/operator/other.go", "harness/process/other.go",
-		"harness/internal/system/port/port_other.go", "cmd/firedrill/internal/download/kubernetes.go",
+		"fixtures/embedded/static.go", "harness/container/other.go", "harness/internal/wire/operator/other.go", "harness/process/other.go",
+		"harness/internal/system/port/port_other.go", "harness/cli/internal/download/kubernetes.go",
 	} {
 		if !strings.Contains(fileText(t, "../../"+file), helpForMac) {
 			t.Errorf("%s: got no mention of %s, want one in its refusal", file, helpForMac)
@@ -30,7 +30,7 @@ func TestRefusalsOnAMacPointToTheManual(t *testing.T) {
 var dockerRunOfDrill = lazyregexp.New(`(?m)^docker run (?:.*\\\n)*.* firedrill test.*`)
 
 func TestAPassFromTheManualsContainerCountsOnAMac(t *testing.T) {
-	line := dockerRunOfDrill.FindString(fileText(t, "manual/01-start.md"))
+	line := dockerRunOfDrill.FindString(fileText(t, "../../cmd/firedrill/manual/01-start.md"))
 	s, setPassword := newSecretApp(t, strongSalt, "runbooks/restore.sh")
 	setPassword("Winter24")
 	s.commit()

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"crypto/x509"
+	"io/fs"
 	"os"
 
 	"github.com/go-logr/logr"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/gamedayrun"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/multicall"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/salts"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
@@ -21,23 +21,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-func main() {
-	if multicall.Run(os.Args) {
-		return
-	}
+// Main runs the command line and returns its exit code. manual has the pages of `firedrill help` in its directory "manual".
+func Main(args []string, manual fs.FS) int {
 	x509.SetFallbackRoots(bundledRoots())
-	klog.SetLogger(logr.Discard()) // silence client-go's retry messages
-	os.Exit(firedrill(os.Args[1:]))
-}
-
-// firedrill runs the command line and returns its exit code.
-func firedrill(args []string) int {
+	klog.SetLogger(logr.Discard())     // silence client-go's retry messages
 	cobra.EnableCommandSorting = false // the help lists the most used commands first
 	runtimes.PreferDisk()
 	signals, stop := console.CatchInterrupts(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
-		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)},
+		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)}, manual: manual,
 		scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades(),
 		validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
 		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals, saltFile: salts.PrivateFile(),

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,12 +10,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/manualpage"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
-
-//go:embed manual/*.md manual/reference/*.md
-var manualFiles embed.FS
 
 // commandTopics are the pages that the help of a command names.
 var commandTopics = map[string][]string{
@@ -67,13 +64,13 @@ func (a *app) helpCommand() *cobra.Command {
   firedrill help manual
   firedrill help results | less
   firedrill help results hazards`,
-		ValidArgsFunction: completeHelp,
+		ValidArgsFunction: a.completeHelp,
 		RunE:              func(c *cobra.Command, args []string) error { return a.help(c.Root(), args) },
 	}
 }
 
 func (a *app) help(root *cobra.Command, args []string) error {
-	pages, err := manualpage.Read(manualFiles)
+	pages, err := manualpage.Read(a.manual)
 	if err != nil {
 		return err
 	}
@@ -142,7 +139,7 @@ func findHelp(root *cobra.Command, pages []manualpage.Page, args []string) (*cob
 	for _, c := range root.Commands() {
 		known = append(known, c.Name())
 	}
-	return nil, manualpage.Section{}, usage.Unknown("topic or command", topic, known,
+	return nil, manualpage.Section{}, hint.Unknown("topic or command", topic, known,
 		"firedrill help manual lists the topics, and firedrill explain describes a scenario or a check")
 }
 
@@ -154,7 +151,7 @@ func topicNames(pages []manualpage.Page) (names []string) {
 	return append(names, manualpage.Aliases()...)
 }
 
-func completeHelp(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+func (a *app) completeHelp(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 	parent, rest, err := c.Root().Find(args)
 	if err != nil || len(rest) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -166,7 +163,7 @@ func completeHelp(c *cobra.Command, args []string, typed string) ([]string, cobr
 		}
 	}
 	if len(args) == 0 {
-		pages, err := manualpage.Read(manualFiles)
+		pages, err := manualpage.Read(a.manual)
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}

@@ -16,7 +16,7 @@ import (
 // nightlyExample returns the code block of a language in the manual's section on alerts.
 func nightlyExample(t *testing.T, language string) string {
 	t.Helper()
-	_, section, _ := strings.Cut(fileText(t, "manual/02-plan.md"), "\n## Get an alert when READY ends\n")
+	_, section, _ := strings.Cut(fileText(t, "../../cmd/firedrill/manual/02-plan.md"), "\n## Get an alert when READY ends\n")
 	_, block, found := strings.Cut(section, "```"+language+"\n")
 	if !found {
 		t.Fatalf("got no %s example for alerts in the manual, want one", language)

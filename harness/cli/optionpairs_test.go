@@ -94,7 +94,7 @@ var pairsOfEveryCommand = []string{
 	"run etcd-snapshot-restore --seed 1", pairsOfTest, pairsOfGameDay, "chaos --seed 1", pairsOfPolicy + " --procedures etcd-snapshot-restore", "rehearse backup.db",
 }
 
-const pairTableHeading = `# Written by: go test ./cmd/firedrill -run TestEveryPairOfOptions -update
+const pairTableHeading = `# Written by: go test ./harness/cli -run TestEveryPairOfOptions -update
 # Each drill has its place in the batch, its limits, and the flags that its command to run again adds.
 # A pair is left out if it is refused in the same words as one of its options alone.
 `

@@ -15,7 +15,7 @@ import (
 func TestCatalogueHasEachScenario(t *testing.T) {
 	const again = "manual/reference/scenarios.md is out of date: `make catalogue` runs the drills and rewrites it; " +
 		"if you have reports of all scenarios, `firedrill catalogue --write manual/reference/scenarios.md FILE…` does"
-	readme, err := os.ReadFile("manual/reference/scenarios.md")
+	readme, err := os.ReadFile("../../cmd/firedrill/manual/reference/scenarios.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -53,7 +53,7 @@ func goldenReference(t *testing.T, name string, data any) {
 	if err := templates.ExecuteTemplate(&page, name+".tmpl", data); err != nil {
 		t.Fatal(err)
 	}
-	compareGolden(t, "manual/reference/"+name+".md", page.String(), "run `make manual`")
+	compareGolden(t, "../../cmd/firedrill/manual/reference/"+name+".md", page.String(), "run `make manual`")
 }
 
 // compareGolden compares a file with the text that the code gives today. With -update it writes the file.

@@ -46,7 +46,7 @@ func TestReleasedExampleKeepsItsStatus(t *testing.T) {
 
 // newUpgradedApp is newReleasedExampleApp after the upgrade steps of the changelog. The team has edited its workflow.
 func newUpgradedApp(t *testing.T) *planApp {
-	changelog := fileText(t, "manual/changelog.md")
+	changelog := fileText(t, "../../cmd/firedrill/manual/changelog.md")
 	quoted := func(text string) string {
 		t.Helper()
 		expectTexts(t, changelog, "`"+text+"`")

@@ -36,7 +36,7 @@ func (o *drillFlags) replacementKinds() (kinds []harness.Replacement, err error)
 	for _, name := range hostList(strings.Join(o.replacements, ",")) {
 		kind := harness.Replacement(name)
 		if kind.Validate() != nil {
-			err := usage.Unknown("replacement", name, replacementNames(), "the kinds are "+strings.Join(replacementNames(), ", "))
+			err := hint.Unknown("replacement", name, replacementNames(), "the kinds are "+strings.Join(replacementNames(), ", "))
 			return nil, option.Refuse(err, "replacement")
 		}
 		if !slices.Contains(kinds, kind) {

@@ -41,6 +41,7 @@ func newTestApp(t *testing.T) *testApp {
 	t.Cleanup(func() { goleak.VerifyNone(t) })
 	s := &testApp{}
 	s.app = app{
+		manual:  manualFiles,
 		console: console.Console{Out: &s.stdout, Err: &s.stderr}, validate: drill.Validate, run: s.drill,
 		scenarios: func() []harness.Scenario {
 			var all []harness.Scenario

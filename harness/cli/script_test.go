@@ -3,6 +3,7 @@ package cli
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,16 +25,26 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/multicall"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/onenode"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 )
 
 // The test binary is the command, the agent and etcd too, as the command is.
+// manualVariable tells the command that a script starts where the manual is.
+const manualVariable = "FIREDRILL_TEST_MANUAL"
+
+// manualHome has the manual, which cmd/firedrill embeds. It is found before any test changes the directory.
+var manualHome = func() string {
+	home, _ := filepath.Abs("../../cmd/firedrill") // without a working directory, reading the manual fails
+	return cmp.Or(os.Getenv(manualVariable), home)
+}()
+
+var manualFiles = os.DirFS(manualHome)
+
 func TestMain(m *testing.M) {
 	s3gateway.Main()
-	if multicall.Run(os.Args) {
+	if RunHostProgram(os.Args) {
 		return
 	}
 	onenode.Main()
@@ -45,7 +56,7 @@ func TestMain(m *testing.M) {
 		forgetDefaults()
 	}
 	testscript.Main(m, map[string]func(){
-		"firedrill":        func() { os.Exit(firedrill(os.Args[1:])) },
+		"firedrill":        func() { os.Exit(Main(os.Args[1:], manualFiles)) },
 		accessProbeCommand: accessProbeMain,
 	})
 }
@@ -81,6 +92,7 @@ func runScripts(t *testing.T, dir string, env ...string) {
 			// Beneath $WORK the path of a desk's socket may be longer than a socket's can be.
 			tmp, err := os.MkdirTemp("", "")
 			e.Setenv("TMPDIR", tmp)
+			e.Setenv(manualVariable, manualHome)
 			e.Setenv("BUILT_IN_VERSION", embedded.Version)
 			e.Setenv("XDG_CONFIG_HOME", filepath.Join(e.WorkDir, ".config")) // for the private salt
 			e.Defer(func() { _ = os.RemoveAll(tmp) })

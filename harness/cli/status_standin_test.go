@@ -27,7 +27,7 @@ func TestRealHostsReachReadyWithTheManualsStandInJob(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
 	baseImage := debian.BaseImage(t)
 	dockerHost := os.Getenv("DOCKER_HOST")
-	_, section, _ := strings.Cut(fileText(t, "manual/02-plan.md"), "### Resolve differences from production")
+	_, section, _ := strings.Cut(fileText(t, "../../cmd/firedrill/manual/02-plan.md"), "### Resolve differences from production")
 	blocks := regexp.MustCompile("(?s)```\\w+\n(.*?)```").FindAllStringSubmatch(section, 2)
 	script, settings := blocks[0][1], blocks[1][1]
 

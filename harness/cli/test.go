@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -161,7 +160,7 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 		}
 	}
 	if unknown := except(o.disasters, listed); len(unknown) > 0 {
-		return usage.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
+		return hint.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 	a.warnOfUnusedReplacement(c, requests)
 

@@ -8,7 +8,7 @@
 // port on 127.0.0.1 through which the harness reaches its etcd; the engine would otherwise assign new ones at each restart. The
 // harness reaches the agent through docker exec and a socket inside the container, which requires no port or token.
 //
-// System containers ("real hosts" in identifiers) run systemd, started by harness/agent/internal/boot. Their network is closed,
+// System containers ("real hosts" in identifiers) run systemd, started by harness/internal/agent/internal/boot. Their network is closed,
 // meaning that even the engine's machine has no route to it, and carries only a tunnel between them. The harness reaches their
 // etcd through the agent. Shared volumes hold the firedrill executable and a template of the root file system. A container can
 // be reused for a later host: see ReuseContainers.
@@ -17,7 +17,7 @@
 // and its loopback ports accept only this user.
 //
 // Every resource of a drill is labelled with the drill's ID, and a lock file shows whether the drill is still running (see
-// harness/owner). Sweep removes the resources of drills that are no longer running. RemoveKilled does the same for killed
+// harness/internal/system/owner). Sweep removes the resources of drills that are no longer running. RemoveKilled does the same for killed
 // drills, when a new drill starts.
 //
 // Networks and containers are created by testcontainers-go, one of the libraries that the

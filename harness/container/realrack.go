@@ -193,7 +193,7 @@ func (k *realRack) provision(ctx context.Context, spec harness.HostSpec, i int) 
 	return *power.host.Load(), nil
 }
 
-// request describes the container of machine i. Its entrypoint is in harness/agent/internal/boot.
+// request describes the container of machine i. Its entrypoint is in harness/internal/agent/internal/boot.
 func (k *realRack) request(spec harness.HostSpec, i int) (request, error) {
 	machines := k.current()
 	m := machines[i]

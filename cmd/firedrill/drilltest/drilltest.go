@@ -1,7 +1,6 @@
 package drilltest
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +12,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/cli"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/recovery"
@@ -43,7 +41,7 @@ func Scenario(t T, name, runbook string) harness.Scenario {
 	}
 	at := slices.Index(names, name)
 	if at < 0 {
-		t.Fatalf("%v", usage.Unknown("scenario", name, names, "firedrill list shows the names"))
+		t.Fatalf("%v", hint.Unknown("scenario", name, names, "firedrill list shows the names"))
 	}
 	if runbook == "" {
 		return all[at]
@@ -115,17 +113,7 @@ func evidenceDir(t T) string {
 }
 
 func runOnNewHosts(ctx context.Context, s harness.Scenario, o drill.Options) (reports.Report, error) {
-	hosts := runtimes.Options{
-		Runtime:   cmp.Or(os.Getenv("FIREDRILL_RUNTIME"), "auto"),
-		Image:     os.Getenv("FIREDRILL_IMAGE"),
-		BaseImage: os.Getenv("FIREDRILL_BASE_IMAGE"),
-		Cluster:   o.Cluster,
-		Progress:  os.Stderr,
-	}
-	if err := hosts.Validate(o.EtcdArgs); err != nil {
-		return reports.Report{}, err
-	}
-	rt, _, err := runtimes.New(ctx, hosts)
+	rt, err := cli.NewRuntime(ctx, o.Cluster, o.EtcdArgs)
 	if err != nil {
 		return reports.Report{}, err
 	}

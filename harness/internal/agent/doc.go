@@ -13,7 +13,7 @@
 // that is relayed to a socket in the container (RunOnSocket, Attach). It needs no port or token, and works through a remote
 // container engine. It begins with a line of text, so that an error message from the engine can be reported instead of being
 // parsed as protocol data. After that, yamux multiplexes the session: each request is one stream, with input and output framed
-// by harness/relay.
+// by harness/internal/wire/relay.
 //
 // The harness sends a heartbeat through the session. Without it an agent stops its host: see harness/internal/host/watchdog.
 //

@@ -8,12 +8,13 @@
 #   rehearse   a rehearsal on processes
 #   overhead   the runbook in a drill, and then on the same hosts without traffic and recording
 #
-# VALUE_SIZE sets the bytes per value. RESULTS names a directory for the evidence. SNAPSHOT is a build of ./snapshot.
+# VALUE_SIZE sets the bytes per value. RESULTS names a directory for the evidence. SNAPSHOT is a build of $generator.
 # RATE sets the writes per second of the step overhead.
 set -euo pipefail
 firedrill=$(realpath "$1") step=$2 mib=$3 members=$4
 value_size=${VALUE_SIZE:-512}
 here=$(dirname "$(realpath "$0")")
+generator=../../../harness/internal/etcd/dataset/testdata/snapshot
 work=$(mktemp -d)
 results=$(realpath -m "${RESULTS:-$work/results}")
 mkdir -p "$results" "$work/tmp"
@@ -140,7 +141,7 @@ case $step in
         require_held "$results/sweep.json" '.runs[0].verdict'
         ;;
     rehearse)
-        [[ ${SNAPSHOT-} ]] || go build -C "$here" -o "$work/snapshot" ./snapshot
+        [[ ${SNAPSHOT-} ]] || go build -C "$here" -o "$work/snapshot" "$generator"
         "${SNAPSHOT:-./snapshot}" -mib "$mib" -value-size "$value_size"
         sync snapshot.db
         observe rehearse snapshot.db --members "$members" --runtime process --report "$results/report.json"

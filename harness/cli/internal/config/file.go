@@ -70,7 +70,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
 			case !slices.Contains(known, key):
-				return fmt.Errorf("%s: %w", from, usage.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
+				return fmt.Errorf("%s: %w", from, hint.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
 			default:
 				all.putKey(c, owner, key, setting{values: valuesOf(value), from: from, file: true})
 			}

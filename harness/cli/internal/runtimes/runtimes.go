@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/process"
@@ -51,7 +50,7 @@ func (o Options) Validate(etcdArgs []string) error {
 	}
 	switch {
 	case !slices.Contains(Names, o.Runtime):
-		return usage.Unknown("runtime", o.Runtime, Names, "--runtime must be auto, process, container or kubernetes")
+		return hint.Unknown("runtime", o.Runtime, Names, "--runtime must be auto, process, container or kubernetes")
 	case o.Cluster != "" && o.EtcdBin != "":
 		return option.Refuse(o.EtcdBin.same(), "etcd-bin")
 	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
@@ -69,7 +68,7 @@ func checkEtcdArgs(args []string) error {
 		if known.Lookup(name[2:]) == nil {
 			var names []string
 			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-			return usage.Unknown("flag of etcd "+embedded.Version, name, names, "to run a different etcd, use --etcd-version, --image or --etcd-bin")
+			return hint.Unknown("flag of etcd "+embedded.Version, name, names, "to run a different etcd, use --etcd-version, --image or --etcd-bin")
 		}
 		if err := known.Parse([]string{arg}); err != nil {
 			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "pass the flag as --name=value")

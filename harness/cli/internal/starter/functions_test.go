@@ -9,7 +9,7 @@ import (
 )
 
 // These tests call the functions of a script that decide something, and reach no host. The cases in
-// cmd/firedrill/testdata/starters run the whole scripts.
+// harness/cli/testdata/starters run the whole scripts.
 
 // between returns the part of a script from one text up to another.
 func between(t *testing.T, script, from, to string) string {

@@ -43,5 +43,5 @@ func TestDiskEstimateAgreesWithTheManual(t *testing.T) {
 	s.Plan.Sweep.Sizes = []policy.Size{6 << 30}
 	needed, _ := s.DiskSpace() // this machine need not have the space
 
-	NewWithT(t).Expect(os.ReadFile("../../manual/09-measure-restore-times.md")).To(ContainSubstring("needs about %s with a runbook", needed))
+	NewWithT(t).Expect(os.ReadFile("../../../../cmd/firedrill/manual/09-measure-restore-times.md")).To(ContainSubstring("needs about %s with a runbook", needed))
 }

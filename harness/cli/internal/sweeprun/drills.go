@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -37,7 +36,7 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		sc, restores := recoveries[name]
 		switch {
 		case !slices.ContainsFunc(all, func(sc harness.Scenario) bool { return sc.Name == name }):
-			return usage.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
+			return hint.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
 		case !restores:
 			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name),
 				"these scenarios restore a backup: %s", strings.Join(restoring, ", "))

@@ -9,16 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 )
-
-// Unknown returns an error for a name that does not exist. Its hint is the closest names, or else the given advice.
-func Unknown(kind, name string, names []string, advice string) error {
-	if near := nearest.Names(name, names); len(near) > 0 {
-		advice = "did you mean " + strings.Join(near, " or ") + "?"
-	}
-	return hint.Add(fmt.Errorf("there is no %s %q", kind, name), "%s", advice)
-}
 
 // FullHelp returns the command line that shows all flags of c.
 func FullHelp(c *cobra.Command) string {
@@ -32,7 +23,7 @@ func FlagError(c *cobra.Command, err error) error {
 	if errors.As(err, &missing) && missing.GetSpecifiedShortnames() == "" {
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return Unknown("flag", "--"+missing.GetSpecifiedName(), names, FullHelp(c)+" lists the flags")
+		return hint.Unknown("flag", "--"+missing.GetSpecifiedName(), names, FullHelp(c)+" lists the flags")
 	}
 	return hint.Add(err, "%s shows the valid values of each flag", FullHelp(c))
 }
@@ -80,5 +71,5 @@ func Subcommand(c *cobra.Command, name string) (*cobra.Command, error) {
 		}
 		names = append(names, sub.Name())
 	}
-	return nil, Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
+	return nil, hint.Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
 }

@@ -5,7 +5,7 @@
 //
 // This is the only package that uses S3 (minio-go) and sees its credentials. They never appear in errors or store names, and so
 // cannot reach a step, transcript or manifest. The package does not depend on snapshots, hosts, drills or clocks: the caller
-// verifies a fetched backup (fixtures/dataset.Verify) and sets time limits through ctx.
+// verifies a fetched backup (harness/internal/etcd/dataset.Verify) and sets time limits through ctx.
 //
 // # Settings for S3
 //

@@ -191,7 +191,7 @@ func onGateway(t *testing.T) place {
 			ctx, cancel = context.WithDeadline(ctx, end.Add(-15*time.Second))
 			defer cancel()
 		}
-		theGateway, gatewayErr = s3gateway.Start(ctx, "../../fixtures/versitygw")
+		theGateway, gatewayErr = s3gateway.Start(ctx, "../../../../fixtures/versitygw")
 	})
 	g := theGateway
 	if gatewayErr != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 // judgingPackages read the stored evidence to decide a verdict or a cause. They are relative to the repository's root.
-var judgingPackages = []string{"harness", "harness/check", "harness/drill/internal/stored", "reports/internal/diagnosis"}
+var judgingPackages = []string{"harness", "harness/check", "harness/internal/verdict/stored", "reports/internal/diagnosis"}
 
 // phrase tells a message from a name or a path.
 var phrase = regexp.MustCompile(`(?i)[a-z]{2} [a-z]`)

@@ -1,7 +1,7 @@
 // Package runtimetest is the conformance suite that every runtime must pass. It tests the contract of harness.Host.
 //
 // It is separate from the runtimes so that all of them are held to the same contract. It accesses hosts only through package
-// harness and etcd through harness/client, and imports no runtime.
+// harness and etcd through harness/internal/etcd/client, and imports no runtime.
 //
 // A runtime's own test package needs two calls:
 //

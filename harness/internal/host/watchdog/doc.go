@@ -11,5 +11,5 @@
 // A host with a user's data also erases its disk: see MarkForErasure. A host that is off cannot do that, and neither can one
 // that ends with the harness. For those, the runtime starts a process on the harness's machine: see owner.Cleaner.
 //
-// The package is apart from harness/agent because drills and runtimes call Keep.
+// The package is apart from harness/internal/agent because drills and runtimes call Keep.
 package watchdog

@@ -294,7 +294,7 @@ func TestAFailedUpdateCanBeRepeated(t *testing.T) {
 }
 
 func TestDiffReadsADirectoryOfAnEarlierRelease(t *testing.T) {
-	released, err := zip.OpenReader("../../../../cmd/firedrill/testdata/released/b4bb7dd-results.zip")
+	released, err := zip.OpenReader("../../../../harness/cli/testdata/released/b4bb7dd-results.zip")
 	must(t, err)
 	defer released.Close()
 	imported, err := fs.Sub(released, "clusters/imported")

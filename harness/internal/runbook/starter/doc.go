@@ -3,5 +3,5 @@
 //
 // The scripts run on production servers, so the package rejects a cluster whose files do not determine an essential setting,
 // and warns of risks that a script cannot check. The bash is in package recovery, which the harness must not import. The tests
-// that need it are therefore in cmd/firedrill/internal/starter, which can import both.
+// that need it are therefore in harness/cli/internal/starter, which can import both.
 package starter

@@ -1,2 +1,2 @@
-// Package ownerdir names the entries of a drill's directory (see harness/owner) that one package creates and another cleans up.
+// Package ownerdir names the entries of a drill's directory (see harness/internal/system/owner) that one package creates and another cleans up.
 package ownerdir

@@ -6,6 +6,6 @@
 // If firedrill has a terminal, the program stays in firedrill's process group, so that sudo and ssh can ask for a password.
 // Then only the program itself is killed.
 //
-// The guard process of harness/operator is stricter, but it requires Linux and a call to operator.Main. A binary that only runs
+// The guard process of harness/internal/wire/operator is stricter, but it requires Linux and a call to operator.Main. A binary that only runs
 // rehearsals may have neither.
 package tether

@@ -13,7 +13,7 @@ import (
 // beforeTrials returns the evidence of a released drill without its trials.
 func beforeTrials(t *testing.T, name string) *harness.Evidence {
 	t.Helper()
-	files, err := zip.OpenReader("../../testdata/released/" + name + ".zip")
+	files, err := zip.OpenReader("../../../drill/testdata/released/" + name + ".zip")
 	if err != nil {
 		t.Fatal(err)
 	}

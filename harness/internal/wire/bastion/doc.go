@@ -6,7 +6,7 @@
 //	       (Do, Copy)
 //
 // A call is one connection: a line of JSON, then the streams and the exit code of a command
-// (harness/relay). Each verb is an entry of the table in harness/internal/wire/operation. Only the owner
+// (harness/internal/wire/relay). Each verb is an entry of the table in harness/internal/wire/operation. Only the owner
 // of the socket's file can call.
 //
 // On a game day, each shell keeps a Join call open for as long as it runs. A game day's socket has a distinct file name, so

@@ -1,7 +1,7 @@
 // Package operator runs the operator's own programs, such as a runbook, on the local machine, and gives them a workspace.
 //
 // The workspace, a Desk, is a private directory with tools (bin), certificates (pki), backups and a working directory. It is
-// inside the directory that harness/owner keeps for the drill, so `firedrill clean` removes it after a SIGKILL. A program
+// inside the directory that harness/internal/system/owner keeps for the drill, so `firedrill clean` removes it after a SIGKILL. A program
 // cannot find the drill's evidence through its file descriptors, working directory or parent process. It might through the
 // caller's environment, for example if the evidence is under HOME. Where the system allows it, the program therefore runs in
 // its own mount namespace, in which the evidence directory appears empty (Program.Unseen) and the local /var/lib/etcd and
@@ -36,7 +36,7 @@
 // A game day's shell is different (Shell). It runs in the user's terminal, with environment variables from the drill (Kit). It
 // receives SIGHUP when the drill is over, and the user's background jobs keep running.
 //
-// The package is separate from harness/process, which links etcd, and from harness/agent, which runs on hosts. It depends on
+// The package is separate from harness/process, which links etcd, and from harness/internal/agent, which runs on hosts. It depends on
 // neither hosts nor the operation log.
 //
 // # A runbook on this machine

@@ -40,7 +40,7 @@ type Entry struct {
 // edit runs a script in a location. For a bucket, it runs in a copy that then replaces the objects.
 func edit(ctx context.Context, h harness.Host, s harness.Streams, script, location string, args []string) error {
 	const (
-		// With this header, fixtures/s3server gives the object the file's modification time.
+		// With this header, harness/internal/backup/s3server gives the object the file's modification time.
 		upload   = rclone + `sync --ignore-times --s3-upload-cutoff=5G --header-upload='X-Amz-Meta-Firedrill-Backdate: true' . "$bucket"`
 		download = `bucket=$1; copy=$(mktemp -dp /var/tmp); trap 'rm -r "$copy"' EXIT; cd "$copy"; ` +
 			rclone + `copy "$bucket" . </dev/null; `

@@ -1,4 +1,4 @@
-// Command snapshot writes a synthetic snapshot for measure.sh.
+// Command snapshot writes a synthetic snapshot for scenarios/testdata/large/measure.sh.
 package main
 
 import (
