@@ -43,13 +43,13 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/nearest", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
 
 // realHosts are the packages that describe real hosts.
-var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/host/etcdfiles", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/host/realhost", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
+var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/host/realhost", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
 
 // siteOfADrill are the packages that hold the hosts and the backups of a drill.
 var siteOfADrill = inDrill("site", "backups", "disks", "database")
@@ -101,7 +101,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/system/diskfull", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
@@ -144,7 +144,7 @@ var borders = []border{
 		why: "an archive is the same for every engine",
 	},
 	{
-		from: []string{"ours/harness/internal/system/files", "ours/harness/text/nearest"}, never: []string{"ours/...", "outside/..."}, deep: true,
+		from: []string{"ours/harness/internal/system/files", "ours/harness/text/words"}, never: []string{"ours/...", "outside/..."}, deep: true,
 		why: "what both ends of a copy and all of the command line use imports the standard library alone",
 	},
 	{
@@ -153,7 +153,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/internal/wire/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: append([]string{"ours/harness", "ours/harness/internal/wire/bastion/...", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/text/nearest", "ours/harness/internal/wire/relay"}, reader...),
+		save: append([]string{"ours/harness", "ours/harness/internal/wire/bastion/...", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/text/words", "ours/harness/internal/wire/relay"}, reader...),
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{
@@ -166,7 +166,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
-		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/owner", "ours/harness/internal/system/ownerdir", "golang.org/x/sys/unix"}, deep: true,
+		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/owner", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},
 	{
@@ -238,7 +238,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/system/parallel", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/system/userdir/memo"}, reader...), deep: true,
+		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/system/crew", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/system/userdir/memo"}, reader...), deep: true,
 		why: "what everything may use knows nothing of firedrill",
 	},
 	{

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
@@ -132,7 +132,7 @@ func TestAClusterDiffThatHangsEndsReady(t *testing.T) {
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
 	checksum, _, err := drill.ClusterChecksums(drill.Options{Cluster: "cluster"})
 	s.must(err)
-	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksum}))
+	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "cluster", Verdict: results.DiffUnchanged, Checksum: checksum}))
 
 	s.call("cluster diff m1 --dry-run", exitHeld)
 	s.call("cluster diff m1 --prefer nodes", exitBroke)

@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
@@ -194,12 +193,12 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	result.Checksum = a.storedClusterChecksum(ctx, o.plan, o.diff.Dir)
 	result.Regenerate = runbooks.outdated
 	switch result.Verdict {
-	case clusterdiff.Changed:
+	case results.DiffChanged:
 		a.code = exitViolated
-	case clusterdiff.Incomplete:
+	case results.DiffIncomplete:
 		a.code = exitInconclusive
 	}
-	isAbandoned := ctx.Err() != nil && result.Verdict == clusterdiff.Incomplete
+	isAbandoned := ctx.Err() != nil && result.Verdict == results.DiffIncomplete
 	if !o.hasOtherPlan && !isAbandoned { // the last complete result for the plan's cluster must stay
 		if err := storeDiff(dir, result); err != nil {
 			a.console.WarnOnce("this result could not be stored: " + err.Error())
@@ -211,34 +210,34 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	return errors.Join(err, a.console.Result(harness.Printable(text), console.Line(result)))
 }
 
-func storeDiff(dir string, result clusterdiff.Result) error {
+func storeDiff(dir string, result results.Diff) error {
 	if err := drill.MakeRunsDir(dir); err != nil {
 		return err
 	}
-	return clusterdiff.Save(dir, result)
+	return results.SaveDiff(dir, result)
 }
 
 // diffResult returns the form of a comparison that is stored, and printed as JSON.
-func diffResult(dir string, diff drill.ClusterDiff) clusterdiff.Result {
-	stored := func(findings []drill.DiffFinding) (all []clusterdiff.Finding) {
+func diffResult(dir string, diff drill.ClusterDiff) results.Diff {
+	stored := func(findings []drill.DiffFinding) (all []results.DiffFinding) {
 		for _, f := range findings {
-			all = append(all, clusterdiff.Finding{Host: f.Host, Text: f.Text})
+			all = append(all, results.DiffFinding{Host: f.Host, Text: f.Text})
 		}
 		return all
 	}
-	return clusterdiff.Result{
+	return results.Diff{
 		Time: time.Now().UTC(), Cluster: filepath.Clean(dir), Verdict: diffVerdict(diff),
 		Differences: stored(diff.Differences), Unread: stored(diff.Unread), Updated: stored(diff.Updated),
 		Edits: stored(diff.Edits), Notes: stored(diff.Notes), NoJobRuns: diff.NoJobRuns, StarterJobWorks: diff.StarterJobWorks,
 	}
 }
 
-func diffVerdict(diff drill.ClusterDiff) clusterdiff.Verdict {
+func diffVerdict(diff drill.ClusterDiff) results.DiffVerdict {
 	switch {
 	case len(diff.Differences) > 0:
-		return clusterdiff.Changed
+		return results.DiffChanged
 	case len(diff.Unread) > 0:
-		return clusterdiff.Incomplete
+		return results.DiffIncomplete
 	}
-	return clusterdiff.Unchanged
+	return results.DiffUnchanged
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -30,7 +30,7 @@ func diffSection(title string, findings []drill.DiffFinding) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "%s:\n", title)
 	for _, f := range joinHostsOf(findings) {
-		fmt.Fprintf(&text, "  %s\n", clusterdiff.Finding{Host: f.Host, Text: strings.ReplaceAll(f.Text, "\n", " ")})
+		fmt.Fprintf(&text, "  %s\n", results.DiffFinding{Host: f.Host, Text: strings.ReplaceAll(f.Text, "\n", " ")})
 		for _, line := range f.Lines {
 			fmt.Fprintf(&text, "    %s\n", line)
 		}
@@ -55,9 +55,9 @@ func joinHostsOf(findings []drill.DiffFinding) (joined []drill.DiffFinding) {
 func diffSummary(dir string, diff drill.ClusterDiff) string {
 	var summary string
 	switch verdict := diffVerdict(diff); {
-	case verdict == clusterdiff.Changed:
+	case verdict == results.DiffChanged:
 		summary = fmt.Sprintf("CHANGED  %s between %s and its nodes", words.Count(len(diff.Differences), "difference"), dir)
-	case verdict == clusterdiff.Incomplete:
+	case verdict == results.DiffIncomplete:
 		summary = "INCOMPLETE  " + dir + " may differ from its nodes, because not everything could be read"
 	case len(diff.Updated) > 0:
 		summary = "UPDATED  " + dir + " now matches its nodes"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -176,13 +176,13 @@ func TestReadyNeedsTheStarterJobOnTheNodes(t *testing.T) {
 	s.call("test", exitHeld)
 	s.call("status", exitInconclusive, "the backup job was not seen on the nodes", "next: firedrill cluster diff")
 
-	diff := clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksumOfCluster(t, "./cluster")}
-	s.must(clusterdiff.Save(defaultRunsDir, diff))
+	diff := results.Diff{Time: s.now, Cluster: "cluster", Verdict: results.DiffUnchanged, Checksum: checksumOfCluster(t, "./cluster")}
+	s.must(results.SaveDiff(defaultRunsDir, diff))
 	s.call("status", exitHeld)
 
-	diff.Verdict, diff.StarterJobWorks = clusterdiff.Changed, true
-	diff.Differences = []clusterdiff.Finding{{Text: "the database has outgrown the tested size"}}
-	s.must(clusterdiff.Save(defaultRunsDir, diff))
+	diff.Verdict, diff.StarterJobWorks = results.DiffChanged, true
+	diff.Differences = []results.DiffFinding{{Text: "the database has outgrown the tested size"}}
+	s.must(results.SaveDiff(defaultRunsDir, diff))
 	s.call("status", exitViolated, "has outgrown")
 	if output := s.stdout.String(); strings.Contains(output, "the backup job was not seen") {
 		t.Errorf("got this status, want only the size:\n%s", output)

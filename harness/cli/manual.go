@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/manualpage"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -102,7 +102,7 @@ func misspelledSubcommand(root *cobra.Command, args []string) error {
 	for _, sub := range group.Commands() {
 		names = append(names, sub.Name())
 	}
-	if len(nearest.Names(rest[0], names)) == 0 {
+	if len(words.Nearest(rest[0], names)) == 0 {
 		return nil
 	}
 	_, err := usage.Subcommand(group, rest[0])

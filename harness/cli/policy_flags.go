@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -234,7 +233,7 @@ func (pf planFlags) explain(err error) error {
 			fmt.Fprintf(&text, "line %d: ", p.Line)
 		}
 		text.WriteString(pf.nameOfKey(p.Key) + ": " + p.Text)
-		if near := nearest.Names(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {
+		if near := words.Nearest(strings.ToLower(p.Key[strings.LastIndexByte(p.Key, '.')+1:]), p.Known); len(near) > 0 {
 			text.WriteString(", did you mean " + strings.Join(near, " or ") + "?")
 		} else if len(p.Known) > 0 {
 			text.WriteString(": valid keys are " + strings.Join(p.Known, ", "))

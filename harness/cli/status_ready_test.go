@@ -12,8 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -399,7 +399,7 @@ func TestReadyNeedsARunWithoutTheExcludedFiles(t *testing.T) {
 
 func TestReadyAssumesNoScheduleIfTheJobsAreOff(t *testing.T) {
 	s := newReadyApp(t)
-	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, NoJobRuns: true}))
+	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "cluster", Verdict: results.DiffUnchanged, NoJobRuns: true}))
 	s.call("status", exitInconclusive, "no backup job of the nodes is scheduled", "next: firedrill cluster diff")
 }
 

@@ -15,8 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -117,24 +117,24 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	s.call("test", exitHeld)
 	checksum, err := drill.ClusterChecksum("cluster")
 	s.must(err)
-	saveDiff := func(verdict clusterdiff.Verdict) {
-		found := []clusterdiff.Finding{{Host: "m1", Text: "<b>\x1b[2J"}}
-		s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: verdict, Differences: found, Checksum: checksum}))
+	saveDiff := func(verdict results.DiffVerdict) {
+		found := []results.DiffFinding{{Host: "m1", Text: "<b>\x1b[2J"}}
+		s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "cluster", Verdict: verdict, Differences: found, Checksum: checksum}))
 	}
-	saveDiff(clusterdiff.Changed)
+	saveDiff(results.DiffChanged)
 	s.call("status", exitViolated, `failed 2d ago cluster diff: m1: <b>\x1b[2J`, "next: firedrill cluster diff --update")
 	s.expectRecord("Open 1", "m1: &lt;b&gt;")
-	saveDiff(clusterdiff.Incomplete)
+	saveDiff(results.DiffIncomplete)
 	s.call("status", exitInconclusive, "next: firedrill cluster diff")
-	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "staging/cluster", Verdict: clusterdiff.Changed}))
+	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "staging/cluster", Verdict: results.DiffChanged}))
 	s.call("status", exitHeld, "never run cluster diff")
-	saveDiff(clusterdiff.Unchanged)
+	saveDiff(results.DiffUnchanged)
 	s.call("status", exitHeld, "passed 2d ago cluster diff")
-	notes := []clusterdiff.Finding{{Text: "another note"}, {Host: "m1", Text: "the backup job etcd-backup.timer is disabled"}}
-	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: s.now, Cluster: "cluster", Verdict: clusterdiff.Unchanged, Notes: notes, Checksum: checksum}))
+	notes := []results.DiffFinding{{Text: "another note"}, {Host: "m1", Text: "the backup job etcd-backup.timer is disabled"}}
+	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "cluster", Verdict: results.DiffUnchanged, Notes: notes, Checksum: checksum}))
 	s.call("status", exitHeld, "no difference; m1: the backup job etcd-backup.timer is disabled, another note")
 	checksum = "of other files"
-	saveDiff(clusterdiff.Unchanged)
+	saveDiff(results.DiffUnchanged)
 	s.call("status", exitHeld, "changed since 2d ago cluster diff")
 
 	testWithSchedule := func(interval time.Duration) {

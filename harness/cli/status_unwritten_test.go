@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -36,7 +36,7 @@ func TestAClusterDiffCountsWhileNoRunbookIsWritten(t *testing.T) {
 	writeInput(t, planfile.Name, "{cluster: ./cluster, disasters: {data-lost: {runbook: runbooks/unwritten.sh}}}")
 	checksum, err := drill.ClusterChecksum("cluster")
 	s.must(err)
-	s.must(clusterdiff.Save(defaultRunsDir, clusterdiff.Result{Time: time.Now(), Cluster: "cluster", Verdict: clusterdiff.Unchanged, Checksum: checksum}))
+	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: time.Now(), Cluster: "cluster", Verdict: results.DiffUnchanged, Checksum: checksum}))
 	s.call("status", exitInconclusive, "no starter runbook fits", "passed 0m ago cluster diff")
 
 	writeInput(t, "cluster/cluster.yaml", "etcd-version: 3.3.26\n")

@@ -18,7 +18,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -30,7 +29,7 @@ type directSocket struct {
 }
 
 // socketsDir returns the directory for a drill's direct sockets.
-func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), ownerdir.Sockets) }
+func socketsDir(of *owner.Owner) string { return filepath.Join(of.Dir(), owner.Sockets) }
 
 // createDirect is like create, and gives the container a direct socket if the engine can mount a directory of ours.
 func (k *rack) createDirect(ctx context.Context, host string, address netip.Addr, r request) (*machine, error) {

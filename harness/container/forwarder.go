@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -45,7 +45,7 @@ func (f *forwarder) listen(ctx context.Context, from, to string) (stop func(), e
 		return nil, err
 	}
 	if f.ownUserOnly {
-		listener = socketowner.Restrict(listener)
+		listener = port.Restrict(listener)
 	}
 
 	serving, cancel := context.WithCancel(context.WithoutCancel(ctx))

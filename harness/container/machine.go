@@ -25,7 +25,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
@@ -121,7 +121,7 @@ func (k *rack) create(ctx context.Context, host string, address netip.Addr, kind
 		// There may be a container although there is an error.
 		return nil, errors.Join(fmt.Errorf("create the container %s: %w", name, err), k.runtime.engine.removeContainer(making, name))
 	}
-	otherload.AddContainer(made.GetContainerID())
+	hardware.AddContainer(made.GetContainerID())
 	return &machine{engine: k.runtime.engine, name: name, id: made.GetContainerID(), place: k.placeOf(host), attach: kind.attach, agentOnDisk: kind.agentOnDisk}, nil
 }
 

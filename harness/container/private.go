@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -47,7 +47,7 @@ func (r realRuntime) BuildPrivate(ctx context.Context, drill string) (optional.P
 
 // Exposure returns an error if other users can reach the hosts although the rack is private.
 func (k *rack) Exposure(ctx context.Context) error {
-	if err := socketowner.Check(); err != nil {
+	if err := port.CheckOwners(); err != nil {
 		return hint.Add(fmt.Errorf("the kernel does not report who owns a connection: %w", err), "load the kernel module tcp_diag")
 	}
 	return k.CheckNetworkIsClosed(ctx)

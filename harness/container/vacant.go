@@ -9,7 +9,7 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // vacancies is a pool of containers whose hosts were destroyed. A replacement host with the same name reuses the container,
@@ -58,7 +58,7 @@ func (v *vacancies) close(ctx context.Context) error {
 	v.closed = true
 	machines := slices.Collect(maps.Values(v.byHost))
 	clear(v.byHost)
-	return parallel.Do(machines, func(m *realMachine) error { return m.machine.Destroy(ctx) })
+	return crew.Do(machines, func(m *realMachine) error { return m.machine.Destroy(ctx) })
 }
 
 // Destroy removes the host and its disk. The container of a host with a user namespace stays for its replacement.

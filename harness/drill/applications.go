@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // application is a program that keeps its state in etcd: Kubernetes, or one that cluster.yaml declares. Each implementation
@@ -56,7 +56,7 @@ func (d *drill) newApplications() (all []application) {
 // eachApplication returns a function that calls a method of all applications at once.
 func (d *drill) eachApplication(method func(application, context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
-		return parallel.Do(d.applications, func(app application) error { return method(app, ctx) })
+		return crew.Do(d.applications, func(app application) error { return method(app, ctx) })
 	}
 }
 

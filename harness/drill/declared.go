@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/appcheck"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 const (
@@ -42,7 +42,7 @@ func (a *declaredApplication) prefix() string { return a.declared.Prefix }
 
 func (a *declaredApplication) start(ctx context.Context) error {
 	a.probe.Begin()
-	a.endProbe = parallel.InBackground(ctx, a.probe.Run)
+	a.endProbe = crew.InBackground(ctx, a.probe.Run)
 	err := a.awaitBeforeStrike(ctx, 0)
 	a.ready = a.drill.recorder.Now()
 	return err

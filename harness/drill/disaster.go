@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/workload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -340,7 +339,7 @@ func (d *drill) readSurvivors(ctx context.Context) (leaderless bool) {
 	reads := make([]*harness.SurvivorRead, len(hosts))
 	silent := make([]bool, len(hosts))
 
-	parallel.Each(d.site.Hosts.Client().Targets(hosts...), func(i int, t observe.Target) {
+	crew.Each(d.site.Hosts.Client().Targets(hosts...), func(i int, t observe.Target) {
 		was, err := hosts[i].Etcd(ctx)
 		if err != nil || was.PID == 0 {
 			d.site.Hosts.NoteLost(hosts[i], err)
@@ -417,7 +416,7 @@ func (d *drill) runRecovery(ctx context.Context) error {
 	if d.scenario.Schedule == nil { // the time to redundancy is not measured for a chaos schedule
 		defer d.watchAllServing(ctx)()
 	}
-	defer parallel.InBackground(ctx, func(ctx context.Context) {
+	defer crew.InBackground(ctx, func(ctx context.Context) {
 		d.machine.MeasureHosts(ctx, func() []harness.Host { return d.site.Disks.Machines(ctx) })
 	})()
 

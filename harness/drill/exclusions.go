@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -53,7 +52,7 @@ func (p *plan) checkExclusions(paths []string) error {
 		for _, rb := range runbooks {
 			if rb != nil && rb.Files.Dir == dir {
 				err := fmt.Errorf("the directory %s must not be copied to the hosts, but it contains the runbook %s", excluded, rb.Name)
-				return refusal.Of(hint.Add(err, "move the runbook, or name only the backups, as in '%s'", filepath.Join(excluded, "snapshot*")), "exclude")
+				return hint.ForOptions(hint.Add(err, "move the runbook, or name only the backups, as in '%s'", filepath.Join(excluded, "snapshot*")), "exclude")
 			}
 		}
 	}

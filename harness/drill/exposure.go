@@ -7,13 +7,12 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // exposed returns the refusal of a drill that cannot protect the user's snapshot. The reason's hint names the safe alternative.
 func exposed(reason error) error {
-	return refusal.Of(fmt.Errorf("other users could read the data of --preload-from, because %w", reason), "preload-from")
+	return hint.ForOptions(fmt.Errorf("other users could read the data of --preload-from, because %w", reason), "preload-from")
 }
 
 // checkExposure returns an error if the plan would expose the user's snapshot on any runtime.
@@ -21,7 +20,7 @@ func (p *plan) checkExposure(o Options) error {
 	switch {
 	case !o.hasUserData():
 	case o.Kubernetes:
-		return refusal.Of(hint.Add(errors.New("a drill's Kubernetes cannot start from a snapshot, because it would act on its objects and call its webhooks"),
+		return hint.ForOptions(hint.Add(errors.New("a drill's Kubernetes cannot start from a snapshot, because it would act on its objects and call its webhooks"),
 			"to check a snapshot, run firedrill rehearse --kubernetes"), "preload-from", "kubernetes")
 	case p.recoversFromThisMachine():
 		return exposed(hint.Add(errors.New("the recovery runs on this machine, and needs open ports"), "pass --cluster to run it in system containers"))

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -96,7 +96,7 @@ func (d *drill) showingProgress(p part) func(context.Context) error {
 	}
 	return func(ctx context.Context) error {
 		began := time.Now()
-		defer parallel.InBackground(ctx, func(ctx context.Context) {
+		defer crew.InBackground(ctx, func(ctx context.Context) {
 			for wait.For(ctx, dbsize.ProgressInterval) == nil {
 				d.recorder.SayRoutine(harness.PhaseEvent, "", "still running after %.0f s: %s", time.Since(began).Seconds(), p.name)
 			}

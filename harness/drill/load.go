@@ -6,14 +6,14 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // measuringLoad returns the work of a stage during which the load of other programs is measured.
 func (d *drill) measuringLoad(do func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
-		defer parallel.InBackground(ctx, d.otherLoad.Measure)()
+		defer crew.InBackground(ctx, d.otherLoad.Measure)()
 		return do(ctx)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -20,7 +19,7 @@ func (p *plan) checkLocalRunbooks(o Options) error {
 	for _, step := range p.steps {
 		if program, ok := step.Do.(harness.Executable); ok {
 			if err := checkLocalRunbook(program.Path, o); err != nil {
-				return refusal.Of(err, "runbook")
+				return hint.ForOptions(err, "runbook")
 			}
 		}
 	}

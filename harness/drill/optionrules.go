@@ -3,7 +3,6 @@ package drill
 import (
 	"fmt"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -59,5 +58,5 @@ func (o Options) checkRules() error {
 
 func (r OptionRule) refuse(relation, other, advice string) error {
 	err := fmt.Errorf("--%s %s --%s, because %s", r.Option, relation, other, r.Reason)
-	return refusal.Of(hint.Add(err, "%s", advice), r.Option, other)
+	return hint.ForOptions(hint.Add(err, "%s", advice), r.Option, other)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -185,7 +184,7 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 		return plan{}, p.unsuited(s, o, obstacles)
 	}
 	if err == nil && p.runbook != nil && p.runbook.Refusal != nil {
-		return plan{}, p.unsuited(s, o, refusal.Of(p.runbook.Refusal, "set", "runbook"))
+		return plan{}, p.unsuited(s, o, hint.ForOptions(p.runbook.Refusal, "set", "runbook"))
 	}
 	return p, err
 }
@@ -203,7 +202,7 @@ func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p.checks = checksOfPlan(p, s, o)
 	p.checks.assignTo(&p.scenario)
 	if err := p.checkTwice(o); err != nil { // it depends on the checks
-		return plan{}, &unsuitedError{scenario: s.Name, reason: refusal.Of(err, "twice")}
+		return plan{}, &unsuitedError{scenario: s.Name, reason: hint.ForOptions(err, "twice")}
 	}
 
 	if p.recoversFromThisMachine() {
@@ -244,12 +243,12 @@ func (p *plan) load(o Options) (err error) {
 	p.within = cmp.Or(o.Within, max(s.Within, p.kind.within))
 
 	if err := p.chooseReplacement(o); err != nil {
-		return refusal.Of(err, "replacement")
+		return hint.ForOptions(err, "replacement")
 	}
 
 	o.NotCopied = withMatches(o.NotCopied)
 	if err := p.loadRunbooks(o); err != nil {
-		return refusal.Of(err, "runbook")
+		return hint.ForOptions(err, "runbook")
 	}
 	return p.checkExclusions(o.NotCopied)
 }
@@ -272,12 +271,12 @@ func (p *plan) validate(o Options) error {
 	case len(p.steps) > 0 && p.within <= 0:
 		return fmt.Errorf("a procedure of %d steps requires a positive time limit, got %v", len(p.steps), p.within)
 	case s.AtBirth && o.PreloadFrom != "":
-		return refusal.Of(errors.New("the cluster cannot start from a snapshot, "+
+		return hint.ForOptions(errors.New("the cluster cannot start from a snapshot, "+
 			"because the fault occurs during its creation and the procedure installs an empty cluster"), "preload-from")
 	case s.AtBirth && (s.Backups.Every > 0 || s.Given.Grown):
 		return errors.New("a scenario with a fault during cluster creation cannot have backups, or grow from one member")
 	case s.AtBirth && o.Kubernetes && p.layout == nil:
-		return refusal.Of(errors.New("the fault occurs during cluster creation, so Kubernetes cannot run before the fault"), "kubernetes")
+		return hint.ForOptions(errors.New("the fault occurs during cluster creation, so Kubernetes cannot run before the fault"), "kubernetes")
 	case s.Given.Auth && (!hasCertificate || s.AtBirth):
 		return errors.New("authentication requires a client certificate for the operator's etcdctl, and a cluster that exists before the fault")
 	}
@@ -287,12 +286,12 @@ func (p *plan) validate(o Options) error {
 // validate returns an error for options that no scenario can have.
 func (o Options) validate() error {
 	negative := func(name string, value any) error {
-		return refusal.Of(fmt.Errorf("--%s cannot be negative, got %v", name, value), name)
+		return hint.ForOptions(fmt.Errorf("--%s cannot be negative, got %v", name, value), name)
 	}
 
 	switch {
 	case o.Within < 0:
-		return refusal.Of(fmt.Errorf("--within must be positive, got %s", o.Within), "within")
+		return hint.ForOptions(fmt.Errorf("--within must be positive, got %s", o.Within), "within")
 	case o.PreloadKeys < 0:
 		return negative("preload-keys", o.PreloadKeys)
 	case o.ValueSize < 0:
@@ -322,9 +321,9 @@ func (p *plan) adapt(o Options) error {
 		}
 	}
 	if err := p.addInterruption(o); err != nil {
-		return refusal.Of(err, "interrupt")
+		return hint.ForOptions(err, "interrupt")
 	}
-	return refusal.Of(p.addComplication(o), "complication")
+	return hint.ForOptions(p.addComplication(o), "complication")
 }
 
 // applyDefaults completes the traffic, etcd's flags and the deadline. An option wins over the scenario's value.
@@ -338,7 +337,7 @@ func (p *plan) applyDefaults(o Options) error {
 	t.ValueSize = cmp.Or(o.ValueSize, t.ValueSize)
 	t.Maintenance = cmp.Or(o.Maintenance, t.Maintenance)
 	if t.ValueSize < workload.MinValueSize {
-		return refusal.Of(fmt.Errorf("values of %d bytes are too small to be unique: the minimum is %d", t.ValueSize, workload.MinValueSize),
+		return hint.ForOptions(fmt.Errorf("values of %d bytes are too small to be unique: the minimum is %d", t.ValueSize, workload.MinValueSize),
 			"value-size", "value-sizes")
 	}
 	if t.Writers < 1 || t.Rate < 1 || t.Leases < 0 {
@@ -347,7 +346,7 @@ func (p *plan) applyDefaults(o Options) error {
 
 	args, err := p.scenario.Given.UserFlags(o.EtcdArgs)
 	if err != nil {
-		return refusal.Of(err, "etcd-arg")
+		return hint.ForOptions(err, "etcd-arg")
 	}
 	p.args = harness.ChangeFlags(p.scenario.Given.Args, args...)
 

@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -44,7 +43,7 @@ func (p *plan) checkPlaceholders(o runbook.Options) error {
 	for _, name := range slices.Sorted(maps.Keys(reasons)) {
 		if option := o.OptionWith(name); option != "" {
 			err := fmt.Errorf("%s in --%s has no value, because %s", name, option, reasons[name])
-			return refusal.Of(hint.Add(err, "replace the placeholder with a value, or choose another disaster"), option)
+			return hint.ForOptions(hint.Add(err, "replace the placeholder with a value, or choose another disaster"), option)
 		}
 	}
 	return nil

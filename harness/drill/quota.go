@@ -12,7 +12,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -34,11 +33,11 @@ func (p *plan) checkQuota(o Options) error {
 		return nil
 	}
 	if p.traffic.Maintenance > 0 {
-		return refusal.Of(hint.Add(errors.New("the drill's own compactions and defragmentations would do the work of the recovery"),
+		return hint.ForOptions(hint.Add(errors.New("the drill's own compactions and defragmentations would do the work of the recovery"),
 			"remove --maintenance"), "maintenance")
 	}
 	if p.quotaRoom(o) > maxQuotaRoom {
-		return refusal.Of(hint.Add(errors.New("the drill's own clients would fill the reduced quota within minutes"),
+		return hint.ForOptions(hint.Add(errors.New("the drill's own clients would fill the reduced quota within minutes"),
 			"lower --rate or --value-size, or shorten a game day's quiet period"), "rate", "value-size")
 	}
 
@@ -48,7 +47,7 @@ func (p *plan) checkQuota(o Options) error {
 				"choose disk-full, which is what happens to a cluster without a quota")
 		}
 		if o.Kubernetes && m.ConfigKeys != nil {
-			return refusal.Of(hint.Add(fmt.Errorf("the quota on %s cannot be reduced, because etcd reads a configuration file in a Pod", m.Hostname),
+			return hint.ForOptions(hint.Add(fmt.Errorf("the quota on %s cannot be reduced, because etcd reads a configuration file in a Pod", m.Hostname),
 				"run this disaster without --kubernetes"), "kubernetes")
 		}
 	}

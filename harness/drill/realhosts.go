@@ -21,7 +21,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -36,7 +35,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		return nil, nil
 	}
 	if _, err := harness.UserFlags(o.EtcdArgs); err != nil {
-		return nil, refusal.Of(err, "etcd-arg")
+		return nil, hint.ForOptions(err, "etcd-arg")
 	}
 
 	members := o.Members
@@ -50,7 +49,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		found.Cluster.Obstacles = found
 		return found.Cluster, nil
 	}
-	return cluster, refusal.Of(err, "cluster")
+	return cluster, hint.ForOptions(err, "cluster")
 }
 
 // loadUsableLayout is like loadLayout, but returns the cluster's Obstacles as an error.
@@ -71,7 +70,7 @@ func (p *plan) obstacles() error {
 	if link := p.layout.LinkWarning; link != "" { // a symbolic link may have caused them
 		err = hint.Add(err, "%s", link)
 	}
-	return refusal.Of(err, "cluster")
+	return hint.ForOptions(err, "cluster")
 }
 
 // withObstacles prepends the cluster's obstacles to err. Unlike the obstacles alone, the result also stops a dry run.
@@ -79,7 +78,7 @@ func (p *plan) withObstacles(err error) error {
 	if p.obstacles() == nil {
 		return err
 	}
-	return errors.Join(refusal.Of(&layout.Obstacles{List: p.layout.Obstacles.List}, "cluster"), err)
+	return errors.Join(hint.ForOptions(&layout.Obstacles{List: p.layout.Obstacles.List}, "cluster"), err)
 }
 
 // planWithImages calls makePlan with access to the images of the user's Docker engine, because etcd's settings may come from
@@ -116,7 +115,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		return err
 	}
 	if p.layout.Job != nil && o.Store != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store),
+		return hint.ForOptions(hint.Add(fmt.Errorf("the backup job of %s decides where backups are kept, so the store %s would not be tested", o.Cluster, o.Store),
 			"remove the store option"), "store")
 	}
 
@@ -164,7 +163,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			hosts := p.hostsAfterLoss()
 			if _, unknown := c.Who.Select(hosts, hosts[0]); unknown != nil {
-				return refusal.Of(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(hosts...)),
+				return hint.ForOptions(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(hosts...)),
 					"pass --expect-members with only these hosts"), "expect-members")
 			}
 		}
@@ -185,13 +184,13 @@ func (p *plan) onRealNodes(o Options) error {
 	hasCronJob := p.layout.Job != nil && p.layout.Job.InKubernetes != nil
 	switch {
 	case !o.Kubernetes && hasCronJob && p.scenario.Backups.Every > 0:
-		p.layout.Obstruct(refusal.Of(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which requires Kubernetes nodes", o.Cluster),
+		p.layout.Obstruct(hint.ForOptions(hint.Add(fmt.Errorf("the backup job of %s is a CronJob, which requires Kubernetes nodes", o.Cluster),
 			"pass --kubernetes, or set kubernetes: true in the plan"), "kubernetes"))
 		return nil
 	case !o.Kubernetes:
 		return nil
 	case len(o.ControllerManagerArgs) > 0 && slices.ContainsFunc(p.layout.Members, hasManager):
-		return refusal.Of(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
+		return hint.ForOptions(hint.Add(fmt.Errorf("the flags of %s come from its manifests in %s", programs.ControllerManager, o.Cluster), "set %s there", o.ControllerManagerArgs[0]), "kube-controller-manager-arg")
 	}
 
 	p.layout.Kubernetes.ManagerArgs = o.ControllerManagerArgs

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -32,7 +32,7 @@ type allServing struct {
 // watchAllServing polls the members during the recovery, until the returned function is called. This finds the time at which
 // the last member is back, which may be long before a runbook or a team finishes.
 func (d *drill) watchAllServing(ctx context.Context) (end func()) {
-	return parallel.InBackground(ctx, func(ctx context.Context) {
+	return crew.InBackground(ctx, func(ctx context.Context) {
 		wait.Repeat(ctx, servingEvery, func(ctx context.Context) {
 			known := d.allServing
 			if d.recorder.Now()-known.asked >= stillServingEvery || d.lastStart(known.members) > known.asked {

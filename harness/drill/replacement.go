@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -123,7 +122,7 @@ func (p *plan) withReplacements(on string) (string, error) {
 	}
 	hosts := strings.Join(p.replacement.Hosts, ",")
 	if hosts == "" {
-		return "", refusal.Of(hint.Add(fmt.Errorf("%s in --on has no value, because the lost hosts stay away", on), "pass a host that is left"), "on", "replacement")
+		return "", hint.ForOptions(hint.Add(fmt.Errorf("%s in --on has no value, because the lost hosts stay away", on), "pass a host that is left"), "on", "replacement")
 	}
 	return strings.NewReplacer(runbook.Replacement, hosts, runbook.ReplacementAddress, hosts).Replace(on), nil
 }
@@ -141,7 +140,7 @@ func (p *plan) checkHostsOfRunbook() error {
 	for _, m := range p.layout.Members {
 		if slices.Contains(p.runbook.Hosts, m.Host) && p.layout.Successor(m.Host) != m.Host {
 			err := fmt.Errorf("the runbook cannot run on %s, because that host is lost, and its replacement is %q", m.Hostname, p.replacement.Kind)
-			return refusal.Of(hint.Add(err, "choose another host; in --on, %s stands for a machine with a new name", runbook.Replacement), "on", "replacement")
+			return hint.ForOptions(hint.Add(err, "choose another host; in --on, %s stands for a machine with a new name", runbook.Replacement), "on", "replacement")
 		}
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 const (
@@ -84,7 +84,7 @@ func (d *drill) recordRevisionGap(ctx context.Context) error {
 	target := d.revisions.Highest() + unseenRevisions
 	d.recorder.Say(harness.DrillEvent, "", "the revision went backwards: advancing it to %d, to see whether the applications wait for it", target)
 	if d.advanceRevision(ctx, target) >= target {
-		parallel.Each(down, func(_ int, app *declaredApplication) { app.recordAfterRevisionGap(ctx) })
+		crew.Each(down, func(_ int, app *declaredApplication) { app.recordAfterRevisionGap(ctx) })
 	}
 	return nil
 }

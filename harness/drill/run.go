@@ -16,15 +16,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/usernames"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/workload"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
@@ -43,7 +41,7 @@ type drill struct {
 	plan                  plan
 	leftOut               []reports.LeftOutCheck // the checks that were removed while the drill ran
 	machine               *hardware.Watch
-	otherLoad             *otherload.Meter
+	otherLoad             *hardware.Meter
 	ledger                *ledger.Writer
 	traffic               *workload.Traffic // nil: not started, or stopped
 	bootstrap             *bootstrap.Cluster
@@ -112,7 +110,7 @@ func newDrill(p plan, o Options) *drill {
 // run is Run for a drill that was planned.
 func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Report, err error) {
 	ctx, d.abort = context.WithCancelCause(ctx)
-	d.otherLoad = otherload.Open(rt.Name())
+	d.otherLoad = hardware.OpenMeter(rt.Name())
 	defer d.otherLoad.Close()
 	kept := false
 	defer func() {
@@ -129,7 +127,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.recoverer.Judged(nil)
 		report = reports.Report{}
 		err = record.WithholdInError(maskError(err, d.recorder.Passwords.Known), d.recorder.Output.Exits)
-		if diskfull.In(err.Error()) { // match the text, because the error may quote the output of any program
+		if diskspace.IsFullIn(err.Error()) { // match the text, because the error may quote the output of any program
 			err = hint.Default(err, d.diskFullHint())
 		}
 		if d.recorder.Dir != "" {
@@ -187,7 +185,7 @@ func mayHaveLostData(o reports.InterruptionOutcome) bool {
 // open creates the run directory and the other resources that must exist for as long as any host does.
 func (d *drill) open(ctx context.Context, rt harness.Runtime) (err error) {
 	started := time.Now()
-	progress := usernames.InProgress(d.plan.layout, d.opts.Progress)
+	progress := site.UserNamesInProgress(d.plan.layout, d.opts.Progress)
 	if err := d.recorder.Open(d.opts.Out, d.opts.GameDay.shownName(d.scenario), started, progress); err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // stoppedAtComplication reports whether the recovery met a complication, and stopped by itself.
@@ -36,7 +36,7 @@ func (d *drill) rebootAfterStop(ctx context.Context) error {
 		return nil
 	}
 
-	if err := parallel.Do(hosts, func(h harness.Host) error { return d.reboot(ctx, h) }); err != nil {
+	if err := crew.Do(hosts, func(h harness.Host) error { return d.reboot(ctx, h) }); err != nil {
 		return err
 	}
 	d.recorder.SetSettingsRestarted(harness.Settings{Members: memberSettings(ctx, &ev, hosts, ev.After)})

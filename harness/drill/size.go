@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -18,12 +18,12 @@ func resized(s harness.Scenario, o Options, cluster *layout.Cluster) (harness.Sc
 	}
 	switch {
 	case members != s.Given.Members && s.Given.OnlyBecause != "":
-		return s, refusal.Of(fmt.Errorf("the scenario requires exactly %s, because %s", words.Count(s.Given.Members, "member"), s.Given.OnlyBecause), "members")
+		return s, hint.ForOptions(fmt.Errorf("the scenario requires exactly %s, because %s", words.Count(s.Given.Members, "member"), s.Given.OnlyBecause), "members")
 	case members < 1 || members > 9:
-		return s, refusal.Of(fmt.Errorf("the number of members must be from 1 to 9, got %d", members), "members")
+		return s, hint.ForOptions(fmt.Errorf("the number of members must be from 1 to 9, got %d", members), "members")
 	case members < s.Given.AtLeast:
-		return s, refusal.Of(fmt.Errorf("the scenario requires at least %d members, got %d", s.Given.AtLeast, members), "members")
+		return s, hint.ForOptions(fmt.Errorf("the scenario requires at least %d members, got %d", s.Given.AtLeast, members), "members")
 	}
 	s, err := withNamedVictims(s.WithMembers(members), o.Victims, cluster)
-	return s, refusal.Of(err, "victim")
+	return s, hint.ForOptions(err, "victim")
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -38,7 +37,7 @@ func (p *plan) checkTotalLoss() error {
 		return nil
 	}
 	err := errors.New("nothing would survive the loss of every host, because the cluster has no backup job")
-	return refusal.Of(hint.Add(err, "pass --cluster with a directory whose cluster.yaml has a backup-job"), "victim")
+	return hint.ForOptions(hint.Add(err, "pass --cluster with a directory whose cluster.yaml has a backup-job"), "victim")
 }
 
 // requestedReplacement returns the replacement that overrides cluster.yaml, or "". After the loss of every host the default is

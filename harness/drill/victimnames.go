@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -63,5 +62,5 @@ func (p *plan) withVictimNames(o Options) (RunbookOptions, error) {
 		victims = append(victims, hostnames[host])
 	}
 	expanded, err := o.Runbook.WithVictims(victims, hostnames[p.scenario.Victims.Survivor])
-	return expanded, refusal.Of(err, "victim")
+	return expanded, hint.ForOptions(err, "victim")
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -38,7 +37,7 @@ func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, ho
 func hasVictims(s harness.Scenario) bool { return s.NeedsRecovery && len(s.Choices) > 0 }
 
 func notADisaster() error {
-	return refusal.Of(hint.Add(errors.New("the victims cannot be chosen, because the scenario's documented procedure names specific hosts"),
+	return hint.ForOptions(hint.Add(errors.New("the victims cannot be chosen, because the scenario's documented procedure names specific hosts"),
 		"pass --victim with a disaster, such as member-lost or quorum-lost"), "victim")
 }
 

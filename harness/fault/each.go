@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // onEachHost calls damage for all selected hosts in parallel, and waits for the calls. It returns the hosts' names even if a call
@@ -24,7 +24,7 @@ func onEachHost(
 	for _, h := range hosts {
 		names = append(names, h.Name())
 	}
-	return names, parallel.Do(hosts, func(h harness.Host) error {
+	return names, crew.Do(hosts, func(h harness.Host) error {
 		if err := damage(ctx, h); err != nil {
 			return fmt.Errorf("%s: on %s: %w", f, h.Name(), err)
 		}

@@ -9,7 +9,7 @@ import (
 	"os"
 	"syscall"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/userns"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/sandbox"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -86,7 +86,7 @@ func fenceHint(user int) string {
 	if user == 0 {
 		return "add the SYS_CHROOT capability to this container: use securityContext.capabilities.add in a pod, or --cap-add with docker run"
 	}
-	if remedy := userns.Remedy(); remedy != "" {
+	if remedy := sandbox.UserNamespaceRemedy(); remedy != "" {
 		return "run firedrill with sudo, or " + remedy + ", or use --runtime container"
 	}
 	return "run firedrill with sudo or on a system that allows user namespaces, or use --runtime container"

@@ -10,13 +10,13 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
 // checkSenders returns an error if the kernel cannot report the owner of a socket.
 func checkSenders() error {
-	if err := socketowner.Check(); err != nil {
+	if err := port.CheckOwners(); err != nil {
 		return hint.Add(fmt.Errorf("network faults require sock_diag: %w", err), "modprobe tcp_diag, or use --runtime container")
 	}
 	return nil
@@ -62,7 +62,7 @@ func (m *machine) senderOf(from, to string) string {
 func socketOf(from, to string) string {
 	source, _ := netip.ParseAddrPort(from)
 	destination, _ := netip.ParseAddrPort(to)
-	socket, err := socketowner.Lookup(source, destination)
+	socket, err := port.LookupSocket(source, destination)
 	if err != nil {
 		return ""
 	}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 )
@@ -97,7 +96,7 @@ func RemoveKilled(ctx context.Context) (lines []string) {
 // runtime, or the desk of a drill on pods. Otherwise it belongs to a drill on containers, whose lock must stay as
 // long as the containers do.
 func hasFilesToRemove(dir string) bool {
-	return slices.ContainsFunc([]string{rackDir, privatedir.Name, ownerdir.StandaloneDesk}, func(name string) bool {
+	return slices.ContainsFunc([]string{rackDir, privatedir.Name, owner.StandaloneDesk}, func(name string) bool {
 		_, err := os.Lstat(filepath.Join(dir, name))
 		return err == nil
 	})
@@ -115,7 +114,7 @@ func sweepDrill(ctx context.Context, base, drill string) (line string, err error
 	if err == nil {
 		err = owner.RemoveTree(filepath.Join(heir.Dir(), rackDir))
 	}
-	for _, name := range []string{privatedir.Name, ownerdir.Sockets} {
+	for _, name := range []string{privatedir.Name, owner.Sockets} {
 		err = errors.Join(err, owner.RemoveTree(filepath.Join(heir.Dir(), name)))
 	}
 	programs, perr := operator.Sweep(ctx, heir.Dir())

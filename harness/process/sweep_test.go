@@ -10,7 +10,6 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/process"
@@ -55,7 +54,7 @@ func TestLockOfKilledRealHostsIsRemovedOnlyByClean(t *testing.T) {
 
 	killed := filepath.Join(base, "killed")
 	g.Expect(os.CopyFS(killed, os.DirFS(living.Dir()))).To(Succeed())
-	g.Expect(os.Mkdir(filepath.Join(killed, ownerdir.Sockets), 0o700)).To(Succeed())
+	g.Expect(os.Mkdir(filepath.Join(killed, owner.Sockets), 0o700)).To(Succeed())
 
 	g.Expect(process.RemoveKilled(t.Context())).To(BeEmpty())
 	g.Expect(process.Sweep(t.Context(), "")).To(HaveLen(1))

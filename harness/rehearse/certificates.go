@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // memberTLS holds the paths of the TLS files for each member's client port and peer port.
@@ -51,7 +51,7 @@ func (r *rehearsal) issueCertificates(ctx context.Context) (err error) {
 		return err
 	}
 
-	return parallel.Do(r.members, func(m *member) error { return r.installCertificates(ctx, m, now) })
+	return crew.Do(r.members, func(m *member) error { return r.installCertificates(ctx, m, now) })
 }
 
 // installCertificates puts a member's certificates on its host.

@@ -4,8 +4,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -19,7 +18,7 @@ func (r *rehearsal) checkPlainEndpoints() error {
 	if !r.needsPlainEndpoints() {
 		return nil
 	}
-	if err := socketowner.Check(); err != nil {
+	if err := port.CheckOwners(); err != nil {
 		return hint.Add(fmt.Errorf("rehearse: other users could read the restored data through the ports for --verify: %w", err),
 			"run the rehearsal on Linux with the kernel module tcp_diag, or omit --verify")
 	}
@@ -36,8 +35,8 @@ func (r *rehearsal) openPlainEndpoints() error {
 		if err != nil {
 			return fmt.Errorf("open a port to %s for --verify: %w", m.Name(), err)
 		}
-		m.restricted = socketowner.Restrict(listener)
-		m.plain = tlsproxy.Start(m.restricted, m.ClientAddress(), r.client.TLS)
+		m.restricted = port.Restrict(listener)
+		m.plain = startTLSProxy(m.restricted, m.ClientAddress(), r.client.TLS)
 	}
 	return nil
 }

@@ -10,12 +10,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/socketowner"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/tlsproxy"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -26,9 +25,9 @@ import (
 type member struct {
 	harness.Host
 	peerURL, clientURL string
-	plain              *tlsproxy.Proxy       // nil if the member has no plain endpoint
-	restricted         *socketowner.Listener // the listener of plain
-	output             *withhold.Filter      // redacts etcd's exit messages; nil if they are shown in full
+	plain              *tlsProxy        // nil if the member has no plain endpoint
+	restricted         *port.Listener   // the listener of plain
+	output             *withhold.Filter // redacts etcd's exit messages; nil if they are shown in full
 	lastPowerOff       time.Time
 	poweringOff        atomic.Bool // etcd is about to be killed, so its exit is not reported
 
@@ -81,7 +80,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	ctx, cancel := within(ctx, hostsDeadline)
 	defer cancel()
 	if r.rack, err = rt.Build(ctx, r.report.ID); err != nil {
-		return diskfull.FromText(err)
+		return diskspace.FullFromText(err)
 	}
 	if err := optional.EraseIfAbandoned(r.rack); err != nil {
 		return err
@@ -91,7 +90,7 @@ func (r *rehearsal) provision(ctx context.Context, rt harness.Runtime) (err erro
 	for _, name := range r.plan.hosts {
 		r.members = append(r.members, &member{output: output, report: reports.RehearsedHost{Host: name}})
 	}
-	if err := parallel.Do(r.members, func(m *member) (err error) {
+	if err := crew.Do(r.members, func(m *member) (err error) {
 		if m.Host, err = r.rack.Provision(ctx, harness.HostSpec{Name: m.report.Host, Event: func(e harness.HostEvent) { r.hostEvent(m, e) }}); err == nil {
 			m.peerURL = fmt.Sprintf("https://%s:%d", m.PeerAddress(), harness.PeerPort)
 			m.clientURL = fmt.Sprintf("https://%s:%d", m.PeerAddress(), harness.ClientPort)
@@ -141,7 +140,7 @@ func (r *rehearsal) hostEvent(m *member, e harness.HostEvent) {
 		// Of the other events, only exits are reported.
 	case e.Exit.Asked || m.poweringOff.Load():
 		// The rehearsal caused this exit.
-	case diskfull.In(e.Exit.Words):
+	case diskspace.IsFullIn(e.Exit.Words):
 		r.abort(fmt.Errorf("etcd on %s exited: %w", e.Host, syscall.ENOSPC))
 	default:
 		r.say(harness.WarningEvent, e.Host, "etcd %s", m.redacted(*e.Exit))

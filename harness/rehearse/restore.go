@@ -12,9 +12,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -55,10 +55,10 @@ func (r *rehearsal) restore(ctx context.Context) error {
 	}
 
 	r.say(harness.StepEvent, "", "restoring the snapshot on %s", words.Count(len(r.members), "host"))
-	defer parallel.InBackground(ctx, r.otherLoad.Measure)()
+	defer crew.InBackground(ctx, r.otherLoad.Measure)()
 	r.restoreBegun = time.Now()
 	r.seen.restoreBegan = r.restoreBegun.Sub(r.start)
-	err := parallel.Do(r.members, func(m *member) error { return r.restoreOn(ctx, m) })
+	err := crew.Do(r.members, func(m *member) error { return r.restoreOn(ctx, m) })
 	r.seen.waited = r.seen.fetched + time.Since(r.restoreBegun)
 	if err := errors.Join(err, r.discard()); err != nil || slices.ContainsFunc(r.members, func(m *member) bool { return m.report.Restore == 0 }) {
 		return err
@@ -108,7 +108,7 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 // as a problem with the snapshot. etcdutl's output is not shown, because it may quote keys and values.
 func (r *rehearsal) restoreFailed(m *member, out harness.Output) error {
 	switch {
-	case diskfull.In(out.Stderr):
+	case diskspace.IsFullIn(out.Stderr):
 		return fmt.Errorf("restore the snapshot on %s: %w", m.report.Host, syscall.ENOSPC)
 	case out.ExitCode > 125: // not run, not found, or ended by a signal
 		return hint.Add(fmt.Errorf("restore the snapshot on %s: etcdutl exited with status %d",

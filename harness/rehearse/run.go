@@ -19,8 +19,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/otherload"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -44,7 +42,7 @@ type rehearsal struct {
 	start time.Time
 	abort context.CancelCauseFunc // ends the rehearsal because firedrill itself failed
 
-	otherLoad    *otherload.Meter
+	otherLoad    *hardware.Meter
 	scratch      *os.File // our own copy of the snapshot, while it is needed
 	rack         harness.Rack
 	members      []*member
@@ -83,7 +81,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 	watch := hardware.Begin(os.TempDir(), func() time.Duration { return time.Since(r.start) }, func(err error) { r.abort(err) })
 	finishWatch := sync.OnceValue(func() harness.MachineRecord { return watch.Finish(os.TempDir()) })
 	defer finishWatch()
-	r.otherLoad = otherload.Open(rt.Name())
+	r.otherLoad = hardware.OpenMeter(rt.Name())
 	defer r.otherLoad.Close()
 
 	defer func() {
@@ -138,7 +136,7 @@ func Run(ctx context.Context, rt harness.Runtime, o Options) (report reports.Reh
 
 // run runs the phases of a rehearsal in order.
 func (r *rehearsal) run(ctx context.Context, rt harness.Runtime) error {
-	defer parallel.InBackground(ctx, r.showProgress)()
+	defer crew.InBackground(ctx, r.showProgress)()
 	if err := r.prepareAPIServer(ctx); err != nil {
 		return err
 	}

@@ -19,7 +19,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -52,7 +51,7 @@ func (r *rehearsal) startCluster(ctx context.Context) error {
 		revision, writeErr = r.firstWrite(writing)
 	})
 
-	if err := parallel.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m, written) }); err != nil {
+	if err := crew.Do(r.members, func(m *member) error { return r.awaitMember(ctx, m, written) }); err != nil {
 		return err
 	}
 	r.recordRecovery(ctx)

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/eviction"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/tether"
 )
 
 // verifyDeadline limits the time of the user's program. It grows with the snapshot; see scaled.
@@ -60,7 +60,7 @@ func (r *rehearsal) verify(ctx context.Context) (err error) {
 	program.Stderr = &out
 	program.WaitDelay = time.Second
 	r.say(harness.StepEvent, "", "running %s", r.o.Verify)
-	err = tether.Run(program)
+	err = eviction.RunTethered(program)
 
 	var exit *exec.ExitError
 	switch {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/keyring"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -59,7 +59,7 @@ func (r *rehearsal) deleteFirstWrite(ctx context.Context, revision int64) error 
 // expectKey fails unless the key has this value on every member; "" means it must not exist. It reads at a revision, because an
 // attempt whose answer was lost may be applied later.
 func (r *rehearsal) expectKey(ctx context.Context, revision int64, want string) error {
-	return parallel.Do(r.members, func(m *member) error {
+	return crew.Do(r.members, func(m *member) error {
 		value := ""
 		err := r.client.Retry(ctx, "the key is read on "+m.Name(), []harness.Host{m}, func(ctx context.Context, c *clientv3.Client) error {
 			resp, err := c.Get(ctx, r.testKey(), clientv3.WithRev(revision))

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/outage"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/internal/linetime"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -57,7 +57,7 @@ func (r *Run) noteRunbook(report reports.Report) {
 	gaps := lists.Map(report.Gaps, func(gap reports.Gap) harness.Period {
 		return harness.Period{From: duration(gap.From), To: duration(gap.To)}
 	})
-	for i, part := range linetime.InOutage(report.Runbook, gaps) {
+	for i, part := range outage.ByLine(report.Runbook, gaps) {
 		r.Lines[i].InOutage = new(part.Milliseconds())
 	}
 	r.NetworkBytes = report.Runbook.NetworkBytes

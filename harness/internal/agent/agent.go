@@ -23,9 +23,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/lifecycle"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/shell"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
@@ -234,9 +234,9 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 	case verbDiskSpace:
 		err = a.faultable.measure(s.Out)
 	case verbSlowdown:
-		_, err = fmt.Fprint(s.Out, slowdown.Measure())
+		_, err = fmt.Fprint(s.Out, hardware.Slowdown())
 	case verbInspect:
-		var state etcdfiles.State
+		var state realhost.EtcdFiles
 		if state, err = a.files.Inspect(ctx, req.Query); err == nil {
 			err = json.NewEncoder(s.Out).Encode(state)
 		}

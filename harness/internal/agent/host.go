@@ -13,10 +13,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/lifecycle"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
 )
 
 // errReleased is returned by the methods of a Host after Close.
@@ -110,13 +110,13 @@ func (h *Host) powerOn(ctx context.Context) error {
 	}
 	session, err := h.power.PowerOn(ctx)
 	if err != nil {
-		return h.wrap("power on", diskfull.FromText(err))
+		return h.wrap("power on", diskspace.FullFromText(err))
 	}
 	l, err := handshake(ctx, session)
 	if err != nil {
 		off, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupLimit)
 		defer cancel()
-		return h.wrap("reach the agent", diskfull.FromText(errors.Join(err, h.power.PowerOff(off))))
+		return h.wrap("reach the agent", diskspace.FullFromText(errors.Join(err, h.power.PowerOff(off))))
 	}
 	lost := make(chan struct{})
 	h.set(func() {
@@ -224,7 +224,7 @@ func (h *Host) end(ctx context.Context, verb string, end func(context.Context) e
 	}
 	forget(l, lost)
 	if err != nil {
-		return h.wrap(verb, diskfull.FromText(err))
+		return h.wrap(verb, diskspace.FullFromText(err))
 	}
 	h.emitEvent(event)
 	return h.crashed()

@@ -9,10 +9,9 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // errRackClosed is returned when a host is requested after Close.
@@ -48,7 +47,7 @@ func (r *Hosts[P]) EraseIfAbandoned() { r.erasing = true }
 func (r *Hosts[P]) Provision(ctx context.Context, spec harness.HostSpec, find func(taken int) (P, error), build func(P) (*Host, error)) (harness.Host, error) {
 	host, err := r.provision(ctx, spec.Name, find, build)
 	if err != nil {
-		return nil, fmt.Errorf("provision %s: %w", spec.Name, diskfull.FromText(err))
+		return nil, fmt.Errorf("provision %s: %w", spec.Name, diskspace.FullFromText(err))
 	}
 	return host, nil
 }
@@ -141,7 +140,7 @@ func (r *Hosts[P]) Close(end func(*Host) error) (places []P, again bool, err err
 	for _, s := range r.slots {
 		places = append(places, s.place)
 	}
-	err = parallel.Do(slices.Collect(maps.Values(r.slots)), func(s *slot[P]) error {
+	err = crew.Do(slices.Collect(maps.Values(r.slots)), func(s *slot[P]) error {
 		return crew.Surely(func() error { return s.clear(end) })
 	})
 	return places, false, err

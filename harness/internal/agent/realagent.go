@@ -20,15 +20,12 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/disk"
-	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/balancer"
 	realboot "github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/boot"
-	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/buckets"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/handover"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/systemd"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/unreached"
-	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/utilities"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -71,14 +68,14 @@ func runReal(of realhost.Boot) error {
 		return fmt.Errorf("start the proxy for Docker: %w", err)
 	}
 	if of.S3 != nil {
-		if err := buckets.Start(*of.S3); err != nil {
+		if err := serveBuckets(*of.S3); err != nil {
 			return err
 		}
 	}
 	if err := unreached.Start(a.power, of.ShortNames, reportToDrill); err != nil {
 		fmt.Fprintln(os.Stderr, "firedrill: failed look-ups are not recorded:", err)
 	}
-	utilities.Watch(a.power, "/", of.GuessedUtilities, reportToDrill)
+	watchUtilities(a.power, "/", of.GuessedUtilities, reportToDrill)
 	sessions, err := listen(realhost.AgentSocket)
 	if err != nil {
 		return err
@@ -148,9 +145,9 @@ func balanceAPIServers(ctx context.Context, of realhost.Boot) error {
 		}
 		if onlyWhileReady[port] {
 			_ = listener.Close() // it has shown that the port is free
-			go balancer.ServeWhileReady(ctx, ":"+port, servers)
+			go balanceWhileReady(ctx, ":"+port, servers)
 		} else {
-			go balancer.Serve(ctx, listener, servers)
+			go balance(ctx, listener, servers)
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -29,7 +28,7 @@ func (c *Cluster) readAuth(given settings, first *node) error {
 	case given.Auth == "" && len(given.Passwords) == 0:
 		return nil
 	case c.Kubernetes != nil:
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd without authentication, as kubeadm sets it up", file), "omit --kubernetes"),
+		return hint.ForOptions(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd without authentication, as kubeadm sets it up", file), "omit --kubernetes"),
 			"kubernetes")
 	case given.Auth == byCertificate && !first.config.Bool("client-cert-auth"): // AuthInfoFromCtx in server/etcdserver/v3_server.go
 		return hint.Add(fmt.Errorf("%s: etcd cannot authenticate users by certificate, because %s does not set client-cert-auth", file, first.Hostname),

@@ -10,7 +10,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -94,7 +93,7 @@ func typeOfKey(key *yaml.Node, t reflect.Type) (reflect.Type, error) {
 	}
 	name := words.Clip(key.Value, maxQuoted)
 	err := fmt.Errorf("%d: unknown key %q", key.Line, name)
-	if near := nearest.Names(name, known); len(near) > 0 {
+	if near := words.Nearest(name, known); len(near) > 0 {
 		return nil, hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 	}
 	return nil, hint.Add(err, "valid keys here are %s", strings.Join(known, ", "))

@@ -10,7 +10,6 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -78,13 +77,13 @@ func (n *node) readControlPlane() error {
 	case n.cluster.Kubernetes == nil:
 		return nil
 	case n.pod == nil:
-		return refusal.Of(hint.Add(fmt.Errorf("--kubernetes does not support etcd under systemd, but %s runs etcd as %s", n.Hostname, n.Unit),
+		return hint.ForOptions(hint.Add(fmt.Errorf("--kubernetes does not support etcd under systemd, but %s runs etcd as %s", n.Hostname, n.Unit),
 			withoutKubernetes), "kubernetes")
 	case path.Dir(n.Manifest) != path.Dir(harness.ManifestPath):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires the static Pods to be in %s", n.start, path.Dir(harness.ManifestPath)),
+		return hint.ForOptions(hint.Add(fmt.Errorf("%s: --kubernetes requires the static Pods to be in %s", n.start, path.Dir(harness.ManifestPath)),
 			withoutKubernetes), "kubernetes")
 	case n.TLS.Cert != CertificatesDir+"/etcd/server.crt":
-		return refusal.Of(hint.Add(n.errorf("cert-file", "--kubernetes requires etcd to use kubeadm's certificates in %s/etcd", CertificatesDir),
+		return hint.ForOptions(hint.Add(n.errorf("cert-file", "--kubernetes requires etcd to use kubeadm's certificates in %s/etcd", CertificatesDir),
 			withoutKubernetes), "kubernetes")
 	}
 	n.Components = map[string]string{}
@@ -119,7 +118,7 @@ func (n *node) readContainer(f File, c podContainer) error {
 		return hint.Add(fmt.Errorf("%s: the kubelet would pull %s, but a drill has no registry", at("image"), c.Image),
 			"set imagePullPolicy: IfNotPresent in the copied file")
 	case isEtcd && (program != "etcd" || n.config.File != ""):
-		return refusal.Of(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd as the container's command, without a script or a configuration file",
+		return hint.ForOptions(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd as the container's command, without a script or a configuration file",
 			n.start), withoutKubernetes), "kubernetes")
 	case program == Components[0] && port != "" && port != APIServerPort:
 		return hint.Add(fmt.Errorf("%s: the API server uses the unsupported port %s", at("--secure-port"), port),

@@ -13,7 +13,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -39,7 +38,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 			return nil, err
 		}
 		c, err = c.read(files)
-		return c, refusal.Of(err, "etcd-arg", "members", "kubernetes") // only these flags can make the built-in files invalid
+		return c, hint.ForOptions(err, "etcd-arg", "members", "kubernetes") // only these flags can make the built-in files invalid
 	}
 	if info, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) || (err == nil && !info.IsDir()) {
 		return nil, hint.Add(fmt.Errorf("the cluster %q is neither built in nor a directory", name),
@@ -47,7 +46,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 			strings.Join(Builtins, " or "))
 	}
 	if len(etcdArgs) > 0 {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name),
+		return nil, hint.ForOptions(hint.Add(fmt.Errorf("cannot pass the etcd flag %s: etcd's settings come from the files in %s", etcdArgs[0], name),
 			"set it in those files"), "etcd-arg")
 	}
 	c.Engine = v.Engine
@@ -56,7 +55,7 @@ func (v Variant) Load(name string, members int, etcdArgs []string) (*Cluster, er
 		return nil, err
 	}
 	if c, err = c.read(files); err == nil && members != 0 && members != len(c.Members) {
-		return nil, refusal.Of(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members),
+		return nil, hint.ForOptions(hint.Add(fmt.Errorf("%s has %s, not %d", name, words.Count(len(c.Members), "member"), members),
 			"pass --members %d", len(c.Members)), "members")
 	}
 	return c, err

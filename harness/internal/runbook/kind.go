@@ -8,7 +8,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -84,7 +83,7 @@ func (r *Runbook) refusePageOptions() error {
 	}
 	err := hint.Add(fmt.Errorf("--set, --section, --bare-blocks and --follow-text require a Markdown runbook, but %s is a %s", r.Name, r.Kind),
 		"use --arg to pass an argument to the runbook")
-	return refusal.Of(err, "set", "section", "bare-blocks", "follow-text")
+	return hint.ForOptions(err, "set", "section", "bare-blocks", "follow-text")
 }
 
 // machineName returns a value of --on as a part of a sentence.

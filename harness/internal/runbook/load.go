@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -81,11 +80,11 @@ func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook
 		return nil, hint.Add(fmt.Errorf("the runbook %s is not a regular file", file),
 			"specify a script, playbook or Markdown file; its directory is copied with it")
 	}
-	if err = errors.Join(refusal.Of(checkEnvironment(o.Env), "env"), checkFilledIn(o), checkPlaceholders(o)); err != nil {
+	if err = errors.Join(hint.ForOptions(checkEnvironment(o.Env), "env"), checkFilledIn(o), checkPlaceholders(o)); err != nil {
 		return nil, err
 	}
 	if err = r.inheritVariables(); err != nil {
-		return nil, refusal.Of(err, "env")
+		return nil, hint.ForOptions(err, "env")
 	}
 	if err = r.readFiles(file, omit); err != nil {
 		return nil, err
@@ -146,7 +145,7 @@ func checkFilledIn(o Options) error {
 		return nil
 	}
 	first, _, _ := strings.Cut(strings.TrimPrefix(open[0], "--"), " ")
-	return refusal.Of(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)),
+	return hint.ForOptions(hint.Add(fmt.Errorf("the placeholder %s is still in %s", page.FillIn, words.And(open)),
 		"replace the placeholder with your value, or omit the flag"), first)
 }
 

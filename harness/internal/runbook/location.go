@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -22,7 +21,7 @@ import (
 // locate decides on which machines, at which path and in which directory the runbook runs.
 func (r *Runbook) locate(c *layout.Cluster) (err error) {
 	if r.Hosts, err = hostsOf(c, r.Options.On); err != nil {
-		return refusal.Of(fmt.Errorf("--on: %w", err), "on")
+		return hint.ForOptions(fmt.Errorf("--on: %w", err), "on")
 	}
 
 	r.StartHosts = slices.Clone(r.Hosts)
@@ -35,7 +34,7 @@ func (r *Runbook) locate(c *layout.Cluster) (err error) {
 		isGiven := func(f userdir.File) bool { return f.Mode.IsDir() && f.Name == path.Clean(given) }
 		if r.Workdir != Dir && !slices.ContainsFunc(r.Files.Files, isGiven) {
 			err := fmt.Errorf("--workdir: %s is not a directory inside %s", words.Quote(given), r.Files.Dir)
-			return refusal.Of(hint.Add(err, "for a directory on your nodes, use an absolute path, such as /opt/etcd"), "workdir")
+			return hint.ForOptions(hint.Add(err, "for a directory on your nodes, use an absolute path, such as /opt/etcd"), "workdir")
 		}
 	case r.Installed == "", slices.Contains(r.Hosts, ""): // the workstation's user needs a writable directory
 		r.Workdir = Dir

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -87,7 +86,7 @@ func checkPlaceholders(o Options) error {
 		for _, name := range placeholdersIn(texts[option]) {
 			if !slices.Contains(placeholders, name) {
 				err := fmt.Errorf("--%s has the unknown placeholder %s", option, name)
-				return refusal.Of(hint.Add(err, "the placeholders are {victim}, {survivor}, %s", words.And(placeholders)), option)
+				return hint.ForOptions(hint.Add(err, "the placeholders are {victim}, {survivor}, %s", words.And(placeholders)), option)
 			}
 		}
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -21,7 +20,7 @@ func (p *Playbook) read(r *Runbook, _ *layout.Cluster) error {
 		return err
 	}
 	if r.Options.On != "" {
-		return refusal.Of(hint.Add(fmt.Errorf("--on requires a script or Markdown runbook, but %s is a playbook", r.Name),
+		return hint.ForOptions(hint.Add(fmt.Errorf("--on requires a script or Markdown runbook, but %s is a playbook", r.Name),
 			"omit --on: each play specifies its own hosts"), "on")
 	}
 	p.Argv = []string{"ansible-playbook", r.command()}

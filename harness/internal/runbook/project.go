@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -20,7 +19,7 @@ import (
 func (r *Runbook) findProject(omit []string) error {
 	if r.Options.Root != "" {
 		if err := r.widen(r.Options.Root, omit); err != nil {
-			return refusal.Of(fmt.Errorf("--project-root: %w", err), "project-root")
+			return hint.ForOptions(fmt.Errorf("--project-root: %w", err), "project-root")
 		}
 		return nil
 	}

@@ -5,7 +5,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
-	"github.com/etcd-firedrill/firedrill/reports/internal/linetime"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -18,7 +17,7 @@ func (d *drill) linesInOutage() []harness.LineTime {
 	}
 
 	gaps := lists.Map(seen.Probes.Gaps, func(gap outage.Silence) harness.Period { return harness.Period{From: gap.From, To: gap.To} })
-	for i, part := range linetime.InOutage(d.Runbook, gaps) {
+	for i, part := range outage.ByLine(d.Runbook, gaps) {
 		lines[i].Took = part
 	}
 	return lines

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
@@ -28,7 +27,7 @@ var (
 
 // unpackedNames are the files that Open reads. The logs, backups and data directories in an archive are much larger.
 var unpackedNames = []string{
-	Report, Rehearsal, Sweep, Timeline, HistoryFile, clusterdiff.File, sweep.RunsFile, evidenceFile, "evidence.crc32c", "ledger.bin", "final.bin",
+	Report, Rehearsal, Sweep, Timeline, HistoryFile, DiffFile, sweep.RunsFile, evidenceFile, "evidence.crc32c", "ledger.bin", "final.bin",
 }
 
 // maxUnpacked limits the results in one archive, in bytes.

@@ -11,7 +11,6 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -27,7 +26,7 @@ type Collection struct {
 	Warn         func(string)
 
 	Runs       []*Run // the oldest first, each only once
-	Diffs      []clusterdiff.Result
+	Diffs      []Diff
 	Attempts   []Attempt
 	Unreadable []string // the paths that were skipped
 	Unfinished []string // the directories of drills that have only a timeline
@@ -95,8 +94,8 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 	switch name := filepath.Base(f.path); {
 	case archiveName.MatchString(name):
 		return c.addArchive(f, depth)
-	case name == clusterdiff.File:
-		diff, err := clusterdiff.Load(filepath.Dir(f.path))
+	case name == DiffFile:
+		diff, err := LoadDiff(filepath.Dir(f.path))
 		c.Diffs = append(c.Diffs, diff)
 		return err
 	case attemptName.MatchString(name):
@@ -123,7 +122,7 @@ func (c *Collection) addPath(f foundFile, depth int) error {
 
 func (c *Collection) addDirectory(dir foundFile, depth int) error {
 	paths, err := walk(dir.path, []string{Sweep, Report, Rehearsal, evidenceFile, Timeline}, func(name string) bool {
-		return name == HistoryFile || name == clusterdiff.File || artifactName.MatchString(name) || attemptName.MatchString(name)
+		return name == HistoryFile || name == DiffFile || artifactName.MatchString(name) || attemptName.MatchString(name)
 	})
 	if err != nil {
 		return err

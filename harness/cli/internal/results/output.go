@@ -4,7 +4,6 @@ import (
 	"path"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/outfile"
 )
 
@@ -15,7 +14,7 @@ const Journal = ".latest-command.json"
 // runbook, but is not one of its inputs.
 func IsOutput(name string, start []byte) bool {
 	name = path.Base(name)
-	if slices.Contains([]string{HistoryFile, Journal, clusterdiff.File}, name) || artifactName.MatchString(name) || attemptName.MatchString(name) {
+	if slices.Contains([]string{HistoryFile, Journal, DiffFile}, name) || artifactName.MatchString(name) || attemptName.MatchString(name) {
 		return true
 	}
 	if len(start) == 0 { // an output is empty while its command runs

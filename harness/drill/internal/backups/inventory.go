@@ -16,7 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -125,7 +125,7 @@ func (b *Backups) Look(ctx context.Context) {
 // each calls do for every backup, with at most atOnce concurrent calls.
 func each[T any](kept []harness.Backup, do func(harness.Backup) T) (all []T) {
 	for few := range slices.Chunk(kept, atOnce) {
-		all = append(all, parallel.Map(few, do)...)
+		all = append(all, crew.Map(few, do)...)
 	}
 	return all
 }

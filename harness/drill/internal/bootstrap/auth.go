@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -118,7 +118,7 @@ func addUser(ctx context.Context, c *clientv3.Client, user, password string) err
 
 // growLog adds entries to the Raft log without changing any data, by repeatedly deleting a key that does not exist.
 func growLog(ctx context.Context, c *clientv3.Client, key string) error {
-	return parallel.Do(slices.Repeat([]int{logEntries / inFlight}, inFlight), func(deletes int) (err error) {
+	return crew.Do(slices.Repeat([]int{logEntries / inFlight}, inFlight), func(deletes int) (err error) {
 		for ; deletes > 0 && err == nil; deletes-- {
 			_, err = c.Delete(ctx, key)
 		}

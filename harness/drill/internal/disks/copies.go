@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/database"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/ageing"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -28,7 +28,7 @@ func (s *Searcher) Machines(ctx context.Context) []harness.Host {
 
 // Copies looks for databases of etcd on all machines at once.
 func (s *Searcher) Copies(ctx context.Context) []harness.DataCopy {
-	return slices.Concat(parallel.Map(s.Machines(ctx), func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
+	return slices.Concat(crew.Map(s.Machines(ctx), func(h harness.Host) []harness.DataCopy { return s.search(ctx, h) })...)
 }
 
 // Remember searches a host that is about to become unreachable. Copies returns the cached result until Forget is called.
@@ -97,7 +97,7 @@ func (s *Searcher) Files(ctx context.Context, h harness.Host) ([]File, error) {
 func (s *Searcher) MemberData(ctx context.Context) []harness.DataCopy {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	return slices.Concat(parallel.Map(s.hosts.Present(), func(h harness.Host) (copies []harness.DataCopy) {
+	return slices.Concat(crew.Map(s.hosts.Present(), func(h harness.Host) (copies []harness.DataCopy) {
 		state, _ := h.Etcd(ctx) // filesOf reports an unreachable host
 		dir := words.Quote(cmp.Or(state.DataDir, s.hosts.DataDir(h.Name()).Dir) + "/member")
 		files, err := s.filesOf(ctx, h, fmt.Sprintf("[ ! -d %s ] || /usr/bin/find %[1]s -name db -o -name '*%s'", dir, harness.LogExt))

@@ -12,7 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -22,7 +22,7 @@ type DataDir struct{ Dir, DB, WAL string }
 
 // List lists etcd's files on all hosts concurrently. It takes tens of milliseconds, which add to the measured outage.
 func (s *Searcher) List(ctx context.Context) []harness.HostDisk {
-	disks := parallel.Map(s.hosts.Present(), func(h harness.Host) harness.HostDisk { return s.disk(ctx, h) })
+	disks := crew.Map(s.hosts.Present(), func(h harness.Host) harness.HostDisk { return s.disk(ctx, h) })
 	return slices.DeleteFunc(disks, func(d harness.HostDisk) bool { return d.Host == "" })
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // members tracks changes to etcd's member list. It queries each host separately, because the hosts may be in different
@@ -78,7 +78,7 @@ func (m *members) changes(ctx context.Context) (found []harness.StepEffect) {
 	defer m.mu.Unlock()
 	starts := m.site.Recorder.Evidence().Starts
 	now := m.site.Recorder.Now()
-	for _, c := range slices.Concat(parallel.Map(m.sources, func(s *source) []memberChange { return s.changes(ctx, starts, now) })...) {
+	for _, c := range slices.Concat(crew.Map(m.sources, func(s *source) []memberChange { return s.changes(ctx, starts, now) })...) {
 		urls := strings.Join(c.member.PeerURLs, ",")
 		change := fmt.Sprint(c.member.ID, c.change, urls)
 		if m.reported[change] {

@@ -9,9 +9,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 )
 
 // Step is a recovery step in progress.
@@ -177,7 +176,7 @@ func namesMembers(s *Step) bool {
 // onHostsOf calls do concurrently for each host that a step may change, while holding the lock of the host's hostFiles.
 func (t *Tracker) onHostsOf(s Step, do func(harness.Host, *hostFiles) []harness.StepEffect) []harness.StepEffect {
 	hosts := slices.DeleteFunc(inspectable(t.site), func(h harness.Host) bool { return !s.AnyHost && h.Name() != s.Record.Host })
-	return slices.Concat(parallel.Map(hosts, func(h harness.Host) []harness.StepEffect {
+	return slices.Concat(crew.Map(hosts, func(h harness.Host) []harness.StepEffect {
 		last := t.lastLook(h.Name())
 		last.mu.Lock()
 		defer last.mu.Unlock()
@@ -188,7 +187,7 @@ func (t *Tracker) onHostsOf(s Step, do func(harness.Host, *hostFiles) []harness.
 // inspectable returns the hosts that have firedrill's agent.
 func inspectable(s *site.Site) []harness.Host {
 	return slices.DeleteFunc(s.Hosts.Present(), func(h harness.Host) bool {
-		_, ok := h.(etcdfiles.Inspector)
+		_, ok := h.(realhost.FileInspector)
 		return !ok
 	})
 }
@@ -219,7 +218,7 @@ func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []h
 	for path, f := range last.known.byPath { // keep tracking known files even if their manifest was moved away
 		query.Paths[path] = f.Object
 	}
-	state, err := h.(etcdfiles.Inspector).Inspect(ctx, query)
+	state, err := h.(realhost.FileInspector).Inspect(ctx, query)
 	if err != nil {
 		last.of = nil
 		return nil

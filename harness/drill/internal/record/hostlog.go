@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
@@ -80,7 +80,7 @@ func (l *HostLog) beginWithholding(filter *withhold.Filter, path string) error {
 
 func (l *HostLog) Write(p []byte) (int, error) {
 	n, err := l.keep(p)
-	if diskfull.In(string(p)) {
+	if diskspace.IsFullIn(string(p)) {
 		l.full() // called after keep, so that Last includes this line
 	}
 	return n, err

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 // What etcd says of its usage hides what it does not like.
@@ -34,7 +34,7 @@ func TestFullDiskInLogIsReported(t *testing.T) {
 	told := 0
 	var l *HostLog
 	l, err := newHostLog(t.TempDir(), "m1", unchanged, func(err error) { t.Error(err) }, func() {
-		if told++; !diskfull.In(l.Last(1)) {
+		if told++; !diskspace.IsFullIn(l.Last(1)) {
 			t.Errorf("the last line is %q", l.Last(1))
 		}
 	})

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -140,7 +140,7 @@ func (p *Procedure) step(ctx context.Context, number int, step harness.Step) (ou
 	errs := make([]error, len(hosts))
 	run := func(i int, h harness.Host) { ended[i], errs[i] = p.stepOn(ctx, number, step, h) }
 	if step.AtOnce {
-		parallel.Each(hosts, run)
+		crew.Each(hosts, run)
 	} else {
 		for i, h := range hosts {
 			run(i, h)

@@ -7,7 +7,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // Key is the key that Advance writes. It belongs neither to the traffic nor to the dataset.
@@ -22,7 +22,7 @@ func Advance(ctx context.Context, hosts *site.Hosts, target int64) (reached int6
 	write := func(_ context.Context, c *clientv3.Client) error { // ignore Retry's timeout, which is meant for a single request
 		revisions := make([]int64, writers)
 		errs := make([]error, writers)
-		parallel.Each(errs, func(i int, _ error) { revisions[i], errs[i] = putUntil(ctx, c, target) })
+		crew.Each(errs, func(i int, _ error) { revisions[i], errs[i] = putUntil(ctx, c, target) })
 
 		reached = max(reached, slices.Max(revisions))
 		if reached >= target {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // HostEvidence describes each host for the evidence: its URLs and names, problems with its manifests, and the faults that are
@@ -46,7 +46,7 @@ func (s *Site) HostEvidence(ctx context.Context) []harness.SiteHost {
 		}
 		hosts = append(hosts, is)
 	}
-	files := parallel.Map(running, func(h harness.Host) string { return etcHosts(ctx, h) })
+	files := crew.Map(running, func(h harness.Host) string { return etcHosts(ctx, h) })
 	for i, is := range hosts {
 		if h := s.Hosts.Named(is.Host); h != nil {
 			hosts[i].Aliases = strings.Join(commonNames(files, h.PeerAddress()), " ")

@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -70,7 +70,7 @@ func (hs *Hosts) Build(ctx context.Context, rt harness.Runtime) (err error) {
 	if hs.rack, err = rt.Build(ctx, hs.recorder.ID); err != nil {
 		return err
 	}
-	errs := parallel.Map(slices.Concat(hs.cluster.Initial, hs.cluster.Others), func(name string) error {
+	errs := crew.Map(slices.Concat(hs.cluster.Initial, hs.cluster.Others), func(name string) error {
 		if slices.Contains(hs.cluster.Others, name) {
 			return hs.provisionOther(ctx, name)
 		}
@@ -197,7 +197,7 @@ func (hs *Hosts) HowToEnter() (how []string) {
 
 // Everywhere calls do concurrently for every existing host.
 func (hs *Hosts) Everywhere(ctx context.Context, do func(context.Context, harness.Host) error) error {
-	return parallel.Do(hs.Present(), func(h harness.Host) error { return do(ctx, h) })
+	return crew.Do(hs.Present(), func(h harness.Host) error { return do(ctx, h) })
 }
 
 // Named returns the host with this name, or nil if it was destroyed or never existed.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // Move powers hosts off, and on again at new addresses. fault.ChangeAddresses calls it.
@@ -14,7 +14,7 @@ func (s strike) Move(ctx context.Context, hosts []harness.Host) error {
 	hs := s.site.Hosts
 	reached := hosts[0].ClientAddress()
 	peerURL, _ := hs.URLs(hosts[0].Name())
-	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
+	if err := crew.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
 		return err
 	}
 	for _, h := range hosts {
@@ -22,7 +22,7 @@ func (s strike) Move(ctx context.Context, hosts []harness.Host) error {
 			return err
 		}
 	}
-	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) }); err != nil {
+	if err := crew.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) }); err != nil {
 		return err
 	}
 	if now, _ := hs.URLs(hosts[0].Name()); now == peerURL {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/pace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // Pace returns the slowest timing settings, such as the election timeout, that the members had before or after the recovery.
@@ -19,7 +19,7 @@ func (s *Site) Pace() pace.Pace {
 
 // ReadPace reads the settings with which the members run, because a recovery may have changed them or added members.
 func (s *Site) ReadPace(ctx context.Context) {
-	members := parallel.Map(s.Hosts.Present(), func(h harness.Host) []string {
+	members := crew.Map(s.Hosts.Present(), func(h harness.Host) []string {
 		state, _ := h.Etcd(ctx) // an unreachable host still counts as a peer
 		return strings.Split(state.Settings, "\n")
 	})

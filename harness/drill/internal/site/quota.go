@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -88,7 +88,7 @@ func overwrite(ctx context.Context, c *clientv3.Client, key string, bytes int64,
 	value := strings.Repeat("x", revisionBytes)
 	var written atomic.Int64
 	errs := make([]error, writers)
-	parallel.Each(errs, func(i int, _ error) {
+	crew.Each(errs, func(i int, _ error) {
 		for errs[i] == nil && written.Add(revisionBytes) <= bytes {
 			_, errs[i] = c.Put(ctx, key, value)
 		}

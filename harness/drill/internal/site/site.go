@@ -20,7 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -97,7 +97,7 @@ func (s *Site) Provision(ctx context.Context, name string) error { return s.Host
 // ProvisionAll creates new hosts concurrently, because their startup time adds to the outage. It returns the first error, in
 // the order of names. harness.NewHosts calls it.
 func (s *Site) ProvisionAll(ctx context.Context, names []string) error {
-	return cmp.Or(parallel.Map(names, func(name string) error { return s.Provision(ctx, name) })...)
+	return cmp.Or(crew.Map(names, func(name string) error { return s.Provision(ctx, name) })...)
 }
 
 // OrderNew creates an empty host for a manual recovery. Like a freshly installed machine, the host gets certificates, unless

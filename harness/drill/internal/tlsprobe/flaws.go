@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // certificateRole describes a certificate file, and how the certificate is used.
@@ -30,7 +30,7 @@ func FlawedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 	if s.Certificates.TLS == nil {
 		return nil
 	}
-	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (flawed []harness.FlawedCertificate) {
+	return slices.Concat(crew.Map(hosts, func(h harness.Host) (flawed []harness.FlawedCertificate) {
 		read := func(path string) ([]byte, bool) {
 			var file site.SmallFile
 			ok := path != "" && h.Download(ctx, path, &file) == nil

@@ -16,14 +16,14 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // ServedCertificates returns one certificate of each member, as soon as its etcd listens. It prefers the peer port, because an
 // etcd that starts without a quorum does not complete handshakes on its client port.
 func ServedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
-	return parallel.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
+	return crew.Map(hosts, func(h harness.Host) (seen harness.Certificate) {
 		port, client := s.Hosts.URLs(h.Name())
 		if config, known := site.ConfigOn(ctx, h); !strings.HasPrefix(port, "https:") || (known && config.Get("peer-cert-file") == "") {
 			port = client
@@ -38,7 +38,7 @@ func ServedCertificates(ctx context.Context, s *site.Site, hosts []harness.Host)
 
 // NeededCertificates returns the certificates that the members serve, and those of the clients on their hosts.
 func NeededCertificates(ctx context.Context, s *site.Site, hosts []harness.Host) []harness.Certificate {
-	return slices.Concat(parallel.Map(hosts, func(h harness.Host) (all []harness.Certificate) {
+	return slices.Concat(crew.Map(hosts, func(h harness.Host) (all []harness.Certificate) {
 		_, files := s.CertificateFiles(h.Name())
 		for _, path := range files {
 			all = append(all, readCertificate(ctx, h, path))

@@ -13,7 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot/internal/unwrap"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -38,7 +38,7 @@ func deltasAfter(full *backup, deltas []*backup) (following []*backup) {
 // VerifyDeltas reads Gardener's deltas that follow the snapshot, a few at a time, and returns what is wrong with them.
 func (s *Source) VerifyDeltas(ctx context.Context) (problems []string, err error) {
 	for some := range slices.Chunk(s.deltas, 8) {
-		parallel.Each(some, func(_ int, b *backup) {
+		crew.Each(some, func(_ int, b *backup) {
 			b.stream(ctx, func(r io.Reader) error {
 				peeked := bufio.NewReader(r)
 				if head, _ := peeked.Peek(sha256.Size); len(head) < sha256.Size && json.Valid(head) {

@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // maxPause limits an event's "for" and "after" durations, because the clients' writes accumulate during them.
@@ -83,7 +83,7 @@ func checkKind(kind string) error {
 			"to test a recovery, use firedrill run or firedrill gameday")
 	}
 	advice := "the events are " + strings.Join(Kinds(), ", ")
-	if near := nearest.Names(kind, Kinds()); len(near) > 0 {
+	if near := words.Nearest(kind, Kinds()); len(near) > 0 {
 		advice = "did you mean " + strings.Join(near, " or ") + "?"
 	}
 	return hint.Add(fmt.Errorf("unknown event %q", kind), "%s", advice)

@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -48,7 +47,7 @@ func (c Client) Look(ctx context.Context, hosts []harness.Host) []harness.Member
 // Views is like Look, but retries requests that time out, because its result goes into the evidence. Hosts listed in once are
 // not retried.
 func (c Client) Views(ctx context.Context, hosts []harness.Host, once []string) []harness.MemberView {
-	return parallel.Map(hosts, func(h harness.Host) harness.MemberView {
+	return crew.Map(hosts, func(h harness.Host) harness.MemberView {
 		ask := observe.Views
 		if slices.Contains(once, h.Name()) {
 			ask = observe.Members

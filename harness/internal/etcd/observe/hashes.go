@@ -9,7 +9,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -55,7 +55,7 @@ func haveSameCompaction(hashes []harness.MemberHash) bool {
 
 func hashesNow(ctx context.Context, targets []Target, revision int64, concurrency int, limit, lateTimeout time.Duration) []harness.MemberHash {
 	turns := make(chan struct{}, concurrency)
-	return parallel.Map(targets, func(t Target) harness.MemberHash {
+	return crew.Map(targets, func(t Target) harness.MemberHash {
 		hash := harness.MemberHash{Host: t.Host, Revision: revision}
 		err := withClient([]Target{t}, func(c *clientv3.Client) error {
 			var err error

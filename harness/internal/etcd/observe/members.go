@@ -18,7 +18,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -42,7 +42,7 @@ func Members(ctx context.Context, targets []Target) []harness.MemberView {
 
 func views(ctx context.Context, targets []Target, lateTimeout time.Duration) []harness.MemberView {
 	deadline := time.Now().Add(lateTimeout)
-	return parallel.Map(targets, func(t Target) harness.MemberView {
+	return crew.Map(targets, func(t Target) harness.MemberView {
 		for {
 			view, late := viewOnce(ctx, t)
 			switch {

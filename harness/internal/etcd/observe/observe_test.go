@@ -22,7 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 func startCluster(t *testing.T, n int) (*localetcd.Cluster, []Target) {
@@ -253,7 +253,7 @@ func TestNothingHangs(t *testing.T) {
 			t.Parallel()
 			silent := newMute(t)
 			members := []Target{paused, wall, silent.Target}
-			for i, says := range parallel.Map(members, func(m Target) string { return ask(t.Context(), m) }) {
+			for i, says := range crew.Map(members, func(m Target) string { return ask(t.Context(), m) }) {
 				if !strings.Contains(says, "deadline exceeded") {
 					t.Errorf("%s: %q", members[i].Host, says)
 				}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -110,7 +110,7 @@ func (t RestartEveryHost) Try(ctx context.Context, r harness.Recovered) (harness
 
 // powerCycle powers hosts off, and after that on again.
 func powerCycle(ctx context.Context, hosts []harness.Host) error {
-	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
+	if err := crew.Do(hosts, func(h harness.Host) error { return h.PowerOff(ctx) }); err != nil {
 		return err
 	}
 	return powerOn(ctx, hosts)
@@ -119,7 +119,7 @@ func powerCycle(ctx context.Context, hosts []harness.Host) error {
 // powerOn powers hosts on. It waits for system containers to boot, so that the boot does not count against etcd's time limit. The
 // callers report an etcd that never starts.
 func powerOn(ctx context.Context, hosts []harness.Host) error {
-	if err := parallel.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) }); err != nil {
+	if err := crew.Do(hosts, func(h harness.Host) error { return h.PowerOn(ctx) }); err != nil {
 		return err
 	}
 	booting, cancel := context.WithTimeout(ctx, restartTimeout)

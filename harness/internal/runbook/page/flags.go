@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -72,7 +71,7 @@ const maxReadings = 12
 func Parse(name string, source []byte, o Options) (Page, error) {
 	for _, key := range slices.Sorted(maps.Keys(o.Set)) {
 		if strings.ContainsAny(key+o.Set[key], "\r\n") {
-			return Page{}, refusal.Of(fmt.Errorf("--set %s: the value must be a single line", words.Quote(key)), "set")
+			return Page{}, hint.ForOptions(fmt.Errorf("--set %s: the value must be a single line", words.Quote(key)), "set")
 		}
 	}
 	o.Host = acceptingFillIn(o.Host)

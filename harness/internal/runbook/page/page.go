@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/refusal"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -111,7 +110,7 @@ func parseOnce(name string, source []byte, o Options) (p Page, err error) {
 	}
 	blocks, outside, err := inSections(name, blocks, headings, o.Sections)
 	if err != nil {
-		return Page{}, refusal.Of(err, "section")
+		return Page{}, hint.ForOptions(err, "section")
 	}
 	for _, b := range outside {
 		if !b.inline {

@@ -1,5 +1,4 @@
-// Package crew keeps a panic from ending the process: it waits for goroutines, and turns panics
-// into errors.
+// Package crew runs goroutines, waits for them, and keeps their panics from ending the process.
 //
 // An unrecovered panic exits the program with code 2, which means "inconclusive", and leaves every host running. So each
 // goroutine that runs faults, steps, sinks or callbacks either belongs to a Crew, whose Wait re-raises the panic in the waiting

@@ -9,7 +9,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -25,7 +24,7 @@ func (w *Watch) slowdowns() {
 		case <-time.After(time.Second):
 		}
 		if queued, samples := w.queue(); w.isCrowded(queued-queuedBefore, samples-samplesBefore) {
-			factor := slowdown.Measure()
+			factor := Slowdown()
 			w.mu.Lock()
 			w.addPeriod(harness.BusyPeriod{From: from, To: w.now(), Slowdown: factor})
 			w.mu.Unlock()

@@ -10,7 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/nearest"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -142,7 +141,7 @@ func (c Call) Check() error {
 	s, ok := SignatureOf(c.Verb)
 	if !ok {
 		err := fmt.Errorf("unknown command %q", c.Verb)
-		if near := nearest.Names(c.Verb, Verbs()); len(near) > 0 {
+		if near := words.Nearest(c.Verb, Verbs()); len(near) > 0 {
 			return hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 		}
 		return hint.Add(err, "the commands are %s", strings.Join(Verbs(), ", "))

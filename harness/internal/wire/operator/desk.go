@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/ownerdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -103,7 +102,7 @@ func (d *Desk) populate() error {
 		}
 	}
 	if d.own != nil {
-		if err := os.WriteFile(filepath.Join(d.own.Dir(), ownerdir.StandaloneDesk), nil, 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(d.own.Dir(), owner.StandaloneDesk), nil, 0o600); err != nil {
 			return err
 		}
 	}

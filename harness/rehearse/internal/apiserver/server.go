@@ -22,7 +22,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/sandbox"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/userns"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
@@ -44,7 +43,7 @@ func New(ctx context.Context, program string, encryption []byte) (*Server, error
 		err = hint.Add(fmt.Errorf("--kubernetes: run %s isolated from the network: %w", program, err),
 			"--kubernetes requires a statically linked kube-apiserver and Linux namespaces: run as root with CAP_SYS_ADMIN, "+
 				"or as a user who can create namespaces; most containers allow neither")
-		if remedy := userns.Remedy(); remedy != "" && os.Geteuid() != 0 {
+		if remedy := sandbox.UserNamespaceRemedy(); remedy != "" && os.Geteuid() != 0 {
 			err = hint.Add(err, "run firedrill with sudo, or %s", remedy)
 		}
 		return nil, err

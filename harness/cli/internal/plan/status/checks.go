@@ -5,13 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // lastDiff returns the last comparison of the plan's cluster with its nodes, or the zero value.
-func (s *Status) lastDiff() (last clusterdiff.Result) {
+func (s *Status) lastDiff() (last results.Diff) {
 	for _, diff := range s.stored.Diffs {
 		isOfPlan := s.plan.Cluster.matches(diff.Subject, diff.Cluster) || s.plan.isCurrentCluster(diff.Checksum)
 		if isOfPlan && diff.Time.After(last.Time) {
@@ -25,7 +24,7 @@ func (s *Status) clusterDiffRow() Row {
 	return s.withAttempts(s.rowOfDiff(s.lastDiff()), s.plan.Cluster.Subject)
 }
 
-func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
+func (s *Status) rowOfDiff(last results.Diff) Row {
 	row := Row{Name: results.ClusterDiffRow, Time: last.Time}
 	switch last.Verdict {
 	case "":
@@ -33,7 +32,7 @@ func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
 		if !s.plan.IsImported {
 			row.Detail = "the cluster was not imported"
 		}
-	case clusterdiff.Unchanged:
+	case results.DiffUnchanged:
 		row.State = Passed
 		row.Detail = describeMatch(last)
 		row.isForeign = s.plan.Salts.IsForeign(last.Checksum)
@@ -41,7 +40,7 @@ func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
 			row.Changes = []string{ClusterKey}
 		}
 		row.applyChanges()
-	case clusterdiff.Changed:
+	case results.DiffChanged:
 		row.State = Failed
 		row.Detail = firstOf(last.Differences)
 	default:
@@ -53,7 +52,7 @@ func (s *Status) rowOfDiff(last clusterdiff.Result) Row {
 	return row
 }
 
-func describeMatch(diff clusterdiff.Result) string {
+func describeMatch(diff results.Diff) string {
 	text := "no difference"
 	if n := len(diff.Edits); n > 0 {
 		text += " except " + words.Count(n, "edit") + " of yours"
@@ -70,7 +69,7 @@ func describeMatch(diff clusterdiff.Result) string {
 const maxDiffNotes = 3
 
 // describeNotes lists the first notes of a cluster diff, beginning with the states of backup jobs.
-func describeNotes(notes []clusterdiff.Finding) string {
+func describeNotes(notes []results.DiffFinding) string {
 	var jobs, others []string
 	for _, f := range notes {
 		if line := words.FirstLine(f.String()); strings.HasPrefix(f.Text, "the backup job ") {
@@ -82,7 +81,7 @@ func describeNotes(notes []clusterdiff.Finding) string {
 	return words.Few(append(jobs, others...), maxDiffNotes, len(notes))
 }
 
-func firstOf(findings []clusterdiff.Finding) string {
+func firstOf(findings []results.DiffFinding) string {
 	if len(findings) == 0 {
 		return ""
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/clusterdiff"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -225,7 +224,7 @@ func (s *Status) recoveryPointRow() Row {
 func (s *Status) mayLackStarterJob() bool {
 	last := s.lastDiff()
 	if last.StarterJobWorks {
-		last.Verdict = clusterdiff.Unchanged // its other findings do not matter here
+		last.Verdict = results.DiffUnchanged // its other findings do not matter here
 	}
 	return s.plan.HasStarterJob && s.rowOfDiff(last).State != Passed
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -40,7 +39,7 @@ type Version struct{ Path, SHA256 string }
 // Share gives a directory the same files on all machines, as network storage would. The server gets each client's changes since
 // the last call, and then each client gets the server's files. It returns a client for each file that one has had before.
 func Share(ctx context.Context, dir string, server harness.Host, clients []harness.Host) (map[Version]harness.Host, error) {
-	all := parallel.Map(clients, func(h harness.Host) client { return listClient(ctx, h, dir) })
+	all := crew.Map(clients, func(h harness.Host) client { return listClient(ctx, h, dir) })
 	holders := map[Version]harness.Host{}
 	for _, c := range all {
 		for entry := range strings.Lines(c.now) {
@@ -64,7 +63,7 @@ func synchronize(ctx context.Context, dir string, server harness.Host, all []cli
 	if err != nil {
 		return err
 	}
-	return cmp.Or(parallel.Map(all, func(c client) error {
+	return cmp.Or(crew.Map(all, func(c client) error {
 		if c.isKnown && c.last == merged && c.now == merged {
 			return nil
 		}

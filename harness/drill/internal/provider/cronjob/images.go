@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/podimage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // Origin describes the source of an image.
@@ -36,7 +36,7 @@ func (r *Runner) LoadImages(ctx context.Context) error {
 			return err == nil
 		})
 		origins := make([]Origin, len(nodes))
-		err := parallel.Do(nodes, func(h harness.Host) (err error) {
+		err := crew.Do(nodes, func(h harness.Host) (err error) {
 			origins[slices.Index(nodes, h)], err = r.load(ctx, h, c.Image)
 			return err
 		})

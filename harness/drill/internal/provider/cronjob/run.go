@@ -13,7 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -117,7 +117,7 @@ func (run *Run) dir() string { return runsDir + "/" + run.job.Name }
 
 // onNodes runs a script on each node that is on.
 func (r *Runner) onNodes(ctx context.Context, script string, args ...string) error {
-	return parallel.Do(r.nodes(ctx), func(h harness.Host) error {
+	return crew.Do(r.nodes(ctx), func(h harness.Host) error {
 		if _, err := sh(ctx, h, nil, script, args...); err != nil {
 			return fmt.Errorf("run %q on %s: %w", script, h.Name(), err)
 		}

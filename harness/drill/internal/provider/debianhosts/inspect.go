@@ -9,9 +9,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -21,7 +21,7 @@ func (p *Provider) HostSettings(ctx context.Context, hosts []harness.Host) map[s
 	ctx, cancel := context.WithTimeout(ctx, disks.Timeout)
 	defer cancel()
 	byHost := map[string]harness.HostSettings{}
-	for i, s := range parallel.Map(hosts, func(h harness.Host) *harness.HostSettings { return p.settingsOfHost(ctx, h) }) {
+	for i, s := range crew.Map(hosts, func(h harness.Host) *harness.HostSettings { return p.settingsOfHost(ctx, h) }) {
 		if s != nil {
 			byHost[hosts[i].Name()] = *s
 		}
@@ -34,7 +34,7 @@ var setupProblems = []harness.ProblemKind{harness.ProblemRestartPolicy, harness.
 
 func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.HostSettings {
 	m := p.Member(h.Name())
-	inspector, ok := h.(etcdfiles.Inspector)
+	inspector, ok := h.(realhost.FileInspector)
 	if !ok {
 		return nil
 	}

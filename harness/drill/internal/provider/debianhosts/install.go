@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -48,7 +48,7 @@ func (p *Provider) Install(ctx context.Context, rack harness.Rack) (site.Install
 
 // onEach does something on several hosts at once.
 func onEach(ctx context.Context, hosts []harness.Host, do func(context.Context, harness.Host) error) error {
-	return parallel.Do(hosts, func(h harness.Host) error { return do(ctx, h) })
+	return crew.Do(hosts, func(h harness.Host) error { return do(ctx, h) })
 }
 
 // introduce logs each host's name, address and member, and warns about settings that might have no effect in the drill.
@@ -124,7 +124,7 @@ func (p *Provider) Workstation(ctx context.Context) (realhost.Host, error) {
 
 // StartFounders starts the initial members concurrently, because a unit of Type=notify waits for a quorum.
 func (p *Provider) StartFounders(ctx context.Context, founders []string, start func(context.Context, string) error) error {
-	return parallel.Do(founders, func(host string) error {
+	return crew.Do(founders, func(host string) error {
 		if err := p.startWithStubs(ctx, host, start); err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -36,7 +36,7 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 	if err := supervisor.Run(ctx, workstation, edit.String()+" /etc/hosts"); err != nil {
 		return err
 	}
-	return parallel.Do(slices.Concat(hosts, p.site.Hosts.Others()), func(h harness.Host) error {
+	return crew.Do(slices.Concat(hosts, p.site.Hosts.Others()), func(h harness.Host) error {
 		return errors.Join(supervisor.Run(ctx, h, edit.String()+" /etc/hosts"), supervisor.Run(ctx, h, fmt.Sprintf(editContainers, edit.String())), p.awaitSSH(ctx, h))
 	})
 }

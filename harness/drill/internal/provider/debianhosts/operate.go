@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -26,7 +26,7 @@ func (p *Provider) AfterStrike(ctx context.Context) {
 	}
 	lost := slices.DeleteFunc(slices.Clone(p.site.Cluster.Initial), func(name string) bool { return p.site.Hosts.Named(name) != nil })
 	p.replaced = p.inBackground(ctx, func(ctx context.Context) error {
-		return parallel.Do(lost, func(name string) error {
+		return crew.Do(lost, func(name string) error {
 			if err := p.replace(ctx, name); err != nil {
 				return fmt.Errorf("replace the lost host %s: %w", name, err)
 			}

@@ -16,9 +16,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/diskfull"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -52,7 +52,7 @@ func (b *placedBackups) prepare(ctx context.Context, one harness.Backup) error {
 	defer done()
 
 	machines := slices.DeleteFunc(b.machines(ctx), func(h harness.Host) bool { return slices.Contains(p.layout.Lost, h.Name()) })
-	err = parallel.Do(machines, func(h harness.Host) error { return p.placeBackup(ctx, h, one, file, p.layout.Backup) })
+	err = crew.Do(machines, func(h harness.Host) error { return p.placeBackup(ctx, h, one, file, p.layout.Backup) })
 	if err != nil {
 		return fmt.Errorf("copy the backup to %s: %w", p.layout.Backup, err)
 	}
@@ -85,12 +85,12 @@ func (b *placedBackups) BeforeRecovery(ctx context.Context, r site.Recovery) err
 		}
 		b.paths[one.Name] = to
 		p.site.Backups.SetFile(one.Name, path.Base(to))
-		return parallel.Do(machines, func(h harness.Host) error {
+		return crew.Do(machines, func(h harness.Host) error {
 			if slices.Contains(b.prepared, h) {
 				return nil
 			}
 			err := p.placeBackup(ctx, h, one, file, to)
-			if err != nil && diskfull.In(strings.ToLower(err.Error())) && site.FilledByFault(h) {
+			if err != nil && diskspace.IsFullIn(strings.ToLower(err.Error())) && site.FilledByFault(h) {
 				p.site.Recorder.Say(harness.WarningEvent, h.Name(), "%s was not copied to this host, because its disk is full", to)
 				return nil
 			}
@@ -177,7 +177,7 @@ func (b *placedBackups) InspectCopies(ctx context.Context, kept []harness.KeptBa
 func (b *placedBackups) TryBackup(ctx context.Context, hosts []harness.Host, serving string) (*harness.Backup, error) {
 	p := b.provider
 	_, endpoint := p.site.Hosts.URLs(serving)
-	refused := cmp.Or(parallel.Map(hosts, func(h harness.Host) *harness.Backup {
+	refused := cmp.Or(crew.Map(hosts, func(h harness.Host) *harness.Backup {
 		m := p.layoutOf(h.Name())
 		for _, c := range m.Clients {
 			switch out, err := h.Run(ctx, fmt.Sprintf("etcdctl --dial-timeout=5s --endpoints=%s --cacert=%s --cert=%s --key=%s%s get health",

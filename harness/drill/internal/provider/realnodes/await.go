@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubeobserve"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -31,7 +31,7 @@ const (
 func (p *Provider) AwaitKubelets(ctx context.Context, hosts []harness.Host) {
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
-	parallel.Map(hosts, func(h harness.Host) error { // the checks report an etcd that does not start
+	crew.Map(hosts, func(h harness.Host) error { // the checks report an etcd that does not start
 		before, err := h.Etcd(ctx)
 		if err != nil {
 			return err
@@ -92,7 +92,7 @@ type watch struct {
 
 // look asks every node once.
 func (w *watch) look(ctx context.Context) harness.NodesView {
-	view := harness.NodesView{Nodes: parallel.Map(w.nodes, func(n *node) harness.NodeView { return n.look(ctx, w.etcd, w.prefix) })}
+	view := harness.NodesView{Nodes: crew.Map(w.nodes, func(n *node) harness.NodeView { return n.look(ctx, w.etcd, w.prefix) })}
 	view.Waited = time.Since(w.began)
 	view.TokenTried = w.token != nil
 	for i, n := range w.nodes {

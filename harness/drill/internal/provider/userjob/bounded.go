@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/provider/userjob/jobtrace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -80,7 +79,7 @@ func (j *Job) startOnSurvivors(ctx context.Context, limit time.Duration) (a atte
 	a.asked = a.begun
 	seen = j.runBounded(ctx, limit, func(ctx context.Context) {
 		if isOnHosts {
-			a.results = parallel.Map(hosts, func(h jobHost) result { return scheduler.start(ctx, h, conditions{}) })
+			a.results = crew.Map(hosts, func(h jobHost) result { return scheduler.start(ctx, h, conditions{}) })
 		} else {
 			a.results = j.scheduler.prepare(ctx)()
 		}
@@ -152,7 +151,7 @@ func (j *Job) endUnconnected(ctx context.Context, began time.Time, before []file
 
 // runOn runs a script on hosts, and returns its output by host. A host that is off prints nothing.
 func runOn(ctx context.Context, hosts []harness.Host, script string, args ...string) map[string]string {
-	outputs := parallel.Map(hosts, func(h harness.Host) string {
+	outputs := crew.Map(hosts, func(h harness.Host) string {
 		output, _, _ := jobHost{machine: h}.sh(ctx, script, args...)
 		return output
 	})
@@ -189,7 +188,7 @@ func (j *Job) stopService(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
 	defer cancel()
-	parallel.Each(j.originalHosts(ctx), func(_ int, h jobHost) {
+	crew.Each(j.originalHosts(ctx), func(_ int, h jobHost) {
 		_, _, _ = h.sh(ctx, `/usr/bin/systemctl stop -- "$1"`, h.job.Service) // if it goes on, it does so as in production
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/crontab"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -59,7 +59,7 @@ func (o *onHosts) schedule(ctx context.Context) (*harness.BackupSchedule, error)
 func (o *onHosts) prepare(ctx context.Context, env ...string) func() []result {
 	hosts := hostsOf(ctx, o.site, o.cluster)
 	return func() []result {
-		return parallel.Map(hosts, func(h jobHost) result { return o.start(ctx, h, conditions{env: env}) })
+		return crew.Map(hosts, func(h jobHost) result { return o.start(ctx, h, conditions{env: env}) })
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -115,7 +114,7 @@ func (j *Job) endWaitingClients(ctx, running context.Context) (killed bool) {
 func (j *Job) signalEtcd(ctx context.Context, members []harness.Host, signal syscall.Signal) {
 	ctx, cancel := context.WithTimeout(ctx, pauseTimeout)
 	defer cancel()
-	parallel.Map(members, func(h harness.Host) error { return h.Signal(ctx, signal) })
+	crew.Map(members, func(h harness.Host) error { return h.Signal(ctx, signal) })
 }
 
 // resumeEtcd resumes etcd, and waits until a member serves requests. If none does, the post-recovery tests report it.

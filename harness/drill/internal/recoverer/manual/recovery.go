@@ -11,7 +11,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/effects"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/history"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -181,7 +180,7 @@ func (r *Recovery) HasReplaced() bool {
 func (r *Recovery) collected() {
 	ev := r.recorder.Evidence()
 	r.recorder.Unmark(harness.HistoryReplaced)
-	if at, replaced := history.Began(&ev); replaced {
+	if at, replaced := HistoryBegan(&ev); replaced {
 		r.recorder.MarkAt(harness.HistoryReplaced, at)
 	}
 }

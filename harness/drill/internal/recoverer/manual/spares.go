@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // prepareSpares orders as many clean hosts as were lost or are off, so that their addresses are
@@ -31,7 +31,7 @@ func (r *Recovery) prepareSpares(ctx context.Context) error {
 	r.mu.Lock()
 	r.spares = names
 	r.mu.Unlock()
-	return parallel.Do(names, func(name string) error { return r.site.OrderNew(ctx, name) })
+	return crew.Do(names, func(name string) error { return r.site.OrderNew(ctx, name) })
 }
 
 // claimSpare claims the named spare host, and reports whether it was available.

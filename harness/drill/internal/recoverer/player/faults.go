@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/faultkind"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -22,7 +22,7 @@ func (p *player) strike(ctx context.Context, e harness.ScheduleEvent, k faultkin
 	if err := wait.For(ctx, e.For); err != nil {
 		return err
 	}
-	if err := parallel.Do(k.Hosts, func(host string) error { return p.repair(ctx, host, k) }); err != nil {
+	if err := crew.Do(k.Hosts, func(host string) error { return p.repair(ctx, host, k) }); err != nil {
 		return err
 	}
 	return missed

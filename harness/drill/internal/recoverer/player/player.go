@@ -12,7 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/chaos/schedule"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 )
@@ -150,7 +150,7 @@ func (p *player) playTogether(ctx context.Context, events ...harness.ScheduleEve
 	}
 	underWay := make(chan struct{})
 	signal := sync.OnceFunc(func() { close(underWay) })
-	outcomes := parallel.Map(events, func(e harness.ScheduleEvent) outcome {
+	outcomes := crew.Map(events, func(e harness.ScheduleEvent) outcome {
 		if e.Meanwhile {
 			<-underWay
 		}

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -89,7 +89,7 @@ func (p *player) awaitService(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.site.Limit(serviceTimeout))
 	defer cancel()
-	parallel.Each(p.model.Available(), func(_ int, host string) {
+	crew.Each(p.model.Available(), func(_ int, host string) {
 		_ = p.await(ctx, host+" serves", func(ctx context.Context) error { return p.serves(ctx, host) })
 	})
 }

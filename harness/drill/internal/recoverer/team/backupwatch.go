@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -48,7 +48,7 @@ func (g *GameDay) findBackupCopies(ctx context.Context) []*backupCopies {
 	for _, file := range g.site.Backups.Files() {
 		isBackup[path.Base(file)] = true
 	}
-	return parallel.Map(all, func(c *backupCopies) *backupCopies {
+	return crew.Map(all, func(c *backupCopies) *backupCopies {
 		c.found = g.recorder.Now()
 		c.sums, _ = g.listFiles(ctx, c) // a host that is off has no backups to track
 		maps.DeleteFunc(c.sums, func(file, _ string) bool { return !isBackup[path.Base(file)] })

@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/usernames"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -65,7 +65,7 @@ func (g *GameDay) recovered() []string {
 }
 
 // useHostNames puts the user's host names into one of firedrill's own sentences.
-func (g *GameDay) useHostNames(text *string) { *text = usernames.InSentence(g.plan.Layout, *text) }
+func (g *GameDay) useHostNames(text *string) { *text = site.UserNamesInSentence(g.plan.Layout, *text) }
 
 func (e *state) wall() gameday.Wall {
 	e.mu.Lock()

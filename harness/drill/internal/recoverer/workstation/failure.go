@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
@@ -112,7 +112,7 @@ func (r *runner) failure(ctx context.Context, s *shell) (f recoverer.Failure) {
 	f.Said = said
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
 	defer cancel()
-	f.Details = note + strings.Join(parallel.Map(r.workstation.layout.MembersAfterLoss(), func(m layout.Member) string {
+	f.Details = note + strings.Join(crew.Map(r.workstation.layout.MembersAfterLoss(), func(m layout.Member) string {
 		return r.lastWords(ctx, m, m.Host == cmp.Or(host, at.record.Host))
 	}), "")
 	return f

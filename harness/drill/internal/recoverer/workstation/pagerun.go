@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -96,7 +96,7 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 		}
 		shells := on(d.page.Hosts[i], step.Shell)
 		done := open.begin(d.page.Hosts[i], func() bool {
-			return !slices.Contains(parallel.Map(shells, func(s *shell) bool { return p.runStep(ctx, s, i) }), false)
+			return !slices.Contains(crew.Map(shells, func(s *shell) bool { return p.runStep(ctx, s, i) }), false)
 		})
 		if r.awaitStep(ctx, step, d.page.Hosts[step.NextStart][0], shells, done) {
 			open.until = step.NextStart

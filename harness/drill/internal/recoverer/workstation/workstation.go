@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/parallel"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -103,7 +103,7 @@ func (w *Workstation) machine(ctx context.Context, host string) (realhost.Host, 
 
 // everywhere does something on the workstation and on each host that is on, at once.
 func (w *Workstation) everywhere(ctx context.Context, do func(host string, h realhost.Host) error) error {
-	return parallel.Do(slices.Concat([]string{""}, w.site.Hosts.EverKnown(), w.site.Cluster.Others), func(host string) error {
+	return crew.Do(slices.Concat([]string{""}, w.site.Hosts.EverKnown(), w.site.Cluster.Others), func(host string) error {
 		h, err := w.machine(ctx, host)
 		if err == nil {
 			err = do(host, h)

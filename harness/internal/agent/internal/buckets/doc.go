@@ -1,2 +1,0 @@
-// Package buckets serves the S3 buckets of a drill on its workstation.
-package buckets

@@ -1,2 +1,0 @@
-// Package userns finds the kernel setting that denies user namespaces to an ordinary user.
-package userns

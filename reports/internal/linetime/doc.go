@@ -1,2 +1,0 @@
-// Package linetime divides an outage among the lines of a runbook.
-package linetime
