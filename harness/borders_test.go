@@ -170,7 +170,7 @@ var borders = []border{
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},
 	{
-		from: []string{"ours/harness/..."}, never: []string{"ours/cmd/...", "ours/scenarios/...", "ours/recovery/..."}, deep: true,
+		from: []string{"ours/harness/..."}, but: []string{"ours/harness/cli/..."}, never: []string{"ours/cmd/...", "ours/scenarios/...", "ours/recovery/..."}, deep: true,
 		why: "the harness knows no scenario and no procedure by name",
 	},
 	{
@@ -214,7 +214,7 @@ var borders = []border{
 		why: "one package links etcd itself",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/fixtures/...", "ours/harness/internal/etcd/ageing"}, never: []string{serverv3 + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/fixtures/...", "ours/harness/internal/etcd/ageing", "ours/harness/internal/etcd/dataset"}, never: []string{serverv3 + "/..."},
 		why: "etcd's internals are for making fixtures, not for judging etcd",
 	},
 	{
@@ -238,8 +238,16 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/..."}, but: append([]string{"ours/harness/internal/chaos/...", "ours/harness/internal/system/delay", "ours/harness/internal/runbook/...", "ours/harness/internal/layout/clusterimport", "ours/harness/internal/system/crew", "ours/harness/internal/etcd/livecluster", "ours/harness/internal/kube/kubeobserve", "ours/harness/internal/host/optional", "ours/harness/internal/host/watchdog", "ours/harness/internal/etcd/pace", "ours/harness/internal/wire/realstep", "ours/harness/internal/etcd/settings", "ours/harness/internal/system/privatedir"}, realHosts...), never: []string{"ours/..."}, save: append([]string{"ours/harness/internal/system/userdir/memo"}, reader...), deep: true,
-		why: "what everything may use knows nothing of firedrill",
+		from: []string{"ours/harness/internal/system/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/system/..."}, deep: true,
+		why: "what everything may use knows nothing of etcd, hosts or drills",
+	},
+	{
+		from: []string{"ours/harness/internal/..."}, never: []string{"ours/harness/drill/...", "ours/harness/rehearse/...", "ours/harness/sweep", "ours/harness/cli/..."}, deep: true,
+		why: "drills, rehearsals and the command are made of these packages, and not the other way round",
+	},
+	{
+		from: []string{"ours/..."}, but: []string{"ours/harness/cli/...", "ours/cmd/..."}, never: []string{"ours/harness/cli/..."},
+		why: "the library works without the command",
 	},
 	{
 		from: inDrill("..."), but: inDrill("provider/...", "site/sitetest"), never: inDrill("provider/..."),
@@ -254,11 +262,11 @@ var borders = []border{
 		why: "the site knows none of the packages that work on it",
 	},
 	{
-		from: inDrill("derived", "lack/...", "traced", "toolcalls", "history", "standstill"), never: append(inDrill("record"), siteOfADrill...), deep: true,
+		from: inDrill("toolcalls", "standstill"), never: append(inDrill("record"), siteOfADrill...), deep: true,
 		why: "these packages decide from their arguments alone, so they can be tested without hosts",
 	},
 	{
-		from: inDrill("..."), but: inDrill("stored"), never: []string{"ours/harness/ledger", "ours/harness/internal/etcd/workload"},
+		from: append(inDrill("..."), "ours/harness/internal/verdict/..."), but: []string{"ours/harness/internal/verdict/stored"}, never: []string{"ours/harness/ledger", "ours/harness/internal/etcd/workload"},
 		why: "a recovery sees its site, and never what clients were told",
 	},
 	{

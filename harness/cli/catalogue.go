@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -36,9 +36,9 @@ func (a *app) checkCatalogueReport(report reports.Report) error {
 	all := names(a.scenarios())
 	switch {
 	case !slices.Contains(all, report.Scenario):
-		return hint.Unknown("scenario", report.Scenario, all, "firedrill list shows all scenarios")
+		return words.Unknown("scenario", report.Scenario, all, "firedrill list shows all scenarios")
 	case !slices.Contains(measuredOn, report.Runtime):
-		return hint.Unknown("runtime", report.Runtime, measuredOn, "the runtime of a report must be process or container")
+		return words.Unknown("runtime", report.Runtime, measuredOn, "the runtime of a report must be process or container")
 	}
 	return requireWholeProcedure(report)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -45,7 +46,7 @@ func (a *app) explainCommand() *cobra.Command {
 			sc, err := a.named(args[0])
 			if err != nil {
 				known := slices.Concat(names(a.everyScenario()), slices.Sorted(maps.Keys(terms)))
-				return hint.Unknown("scenario, check or cause", args[0], known, "for the valid names, run firedrill list, firedrill help checks or firedrill help causes")
+				return words.Unknown("scenario, check or cause", args[0], known, "for the valid names, run firedrill list, firedrill help checks or firedrill help causes")
 			}
 			if members != 0 {
 				if err := a.validateSize(sc, members); err != nil {

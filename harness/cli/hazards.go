@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // hazardNames returns the sorted names of the checks that a drill can have as hazards.
@@ -35,5 +35,5 @@ func validateHazard(name string) error {
 	if config.IsEmpty(name) || name == harness.LeaseNote || slices.Contains(known, name) {
 		return nil
 	}
-	return hint.Unknown("hazard", name, known, "the hazards are "+strings.Join(known, ", "))
+	return words.Unknown("hazard", name, known, "the hazards are "+strings.Join(known, ", "))
 }

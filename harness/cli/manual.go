@@ -10,7 +10,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/manualpage"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -139,7 +138,7 @@ func findHelp(root *cobra.Command, pages []manualpage.Page, args []string) (*cob
 	for _, c := range root.Commands() {
 		known = append(known, c.Name())
 	}
-	return nil, manualpage.Section{}, hint.Unknown("topic or command", topic, known,
+	return nil, manualpage.Section{}, words.Unknown("topic or command", topic, known,
 		"firedrill help manual lists the topics, and firedrill explain describes a scenario or a check")
 }
 

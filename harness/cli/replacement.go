@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 func replacementNames() (names []string) {
@@ -36,7 +37,7 @@ func (o *drillFlags) replacementKinds() (kinds []harness.Replacement, err error)
 	for _, name := range hostList(strings.Join(o.replacements, ",")) {
 		kind := harness.Replacement(name)
 		if kind.Validate() != nil {
-			err := hint.Unknown("replacement", name, replacementNames(), "the kinds are "+strings.Join(replacementNames(), ", "))
+			err := words.Unknown("replacement", name, replacementNames(), "the kinds are "+strings.Join(replacementNames(), ", "))
 			return nil, option.Refuse(err, "replacement")
 		}
 		if !slices.Contains(kinds, kind) {

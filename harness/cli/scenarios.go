@@ -10,7 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -23,7 +23,7 @@ func (a *app) named(name string) (harness.Scenario, error) {
 	all := a.everyScenario()
 	i := slices.IndexFunc(all, func(sc harness.Scenario) bool { return sc.Name == name })
 	if i < 0 {
-		return harness.Scenario{}, hint.Unknown("scenario", name, names(all), "firedrill list shows all scenarios")
+		return harness.Scenario{}, words.Unknown("scenario", name, names(all), "firedrill list shows all scenarios")
 	}
 	return all[i], nil
 }
@@ -47,7 +47,7 @@ func labelled(all []harness.Scenario, wanted []string) ([]harness.Scenario, erro
 	}
 	known := labels(all)
 	if unknown := except(wanted, known); len(unknown) > 0 {
-		return nil, hint.Unknown("label", unknown[0], known, fmt.Sprintf("the labels are %v", known))
+		return nil, words.Unknown("label", unknown[0], known, fmt.Sprintf("the labels are %v", known))
 	}
 	isWanted := func(label string) bool { return slices.Contains(wanted, label) }
 	return slices.DeleteFunc(slices.Clone(all), func(sc harness.Scenario) bool { return !slices.ContainsFunc(sc.Labels, isWanted) }), nil
@@ -110,7 +110,7 @@ func (a *app) skip(sc harness.Scenario, members int, steps []string) (harness.Sc
 		if number, err := strconv.Atoi(step); err == nil && number >= 1 && number <= len(all) {
 			names[i] = all[number-1]
 		} else if !slices.Contains(all, step) {
-			return sc, nil, fmt.Errorf("--skip-step: %w", hint.Unknown("step", step, all, "firedrill explain "+sc.Name+" lists the steps"))
+			return sc, nil, fmt.Errorf("--skip-step: %w", words.Unknown("step", step, all, "firedrill explain "+sc.Name+" lists the steps"))
 		}
 	}
 	return scenarios.Skip(sc, names...), names, nil

@@ -160,7 +160,7 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 		}
 	}
 	if unknown := except(o.disasters, listed); len(unknown) > 0 {
-		return hint.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
+		return words.Unknown("runbook for", unknown[0], listed, "add it under `disasters` in "+o.plan)
 	}
 	a.warnOfUnusedReplacement(c, requests)
 

@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -67,7 +66,7 @@ func (s selection) choose(jobs []batch.Job) (chosen []batch.Job, err error) {
 		}
 	}
 	if unknown := except(s.only, all); len(unknown) > 0 {
-		return nil, hint.Unknown("drill", unknown[0], all, "firedrill status lists the names of the plan's drills")
+		return nil, words.Unknown("drill", unknown[0], all, "firedrill status lists the names of the plan's drills")
 	}
 	if len(chosen) == 0 {
 		return nil, errNonePending

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -41,7 +42,7 @@ func Scenario(t T, name, runbook string) harness.Scenario {
 	}
 	at := slices.Index(names, name)
 	if at < 0 {
-		t.Fatalf("%v", hint.Unknown("scenario", name, names, "firedrill list shows the names"))
+		t.Fatalf("%v", words.Unknown("scenario", name, names, "firedrill list shows the names"))
 	}
 	if runbook == "" {
 		return all[at]

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
@@ -70,7 +71,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
 			case !slices.Contains(known, key):
-				return fmt.Errorf("%s: %w", from, hint.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
+				return fmt.Errorf("%s: %w", from, words.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
 			default:
 				all.putKey(c, owner, key, setting{values: valuesOf(value), from: from, file: true})
 			}

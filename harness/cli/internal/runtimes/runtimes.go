@@ -50,7 +50,7 @@ func (o Options) Validate(etcdArgs []string) error {
 	}
 	switch {
 	case !slices.Contains(Names, o.Runtime):
-		return hint.Unknown("runtime", o.Runtime, Names, "--runtime must be auto, process, container or kubernetes")
+		return words.Unknown("runtime", o.Runtime, Names, "--runtime must be auto, process, container or kubernetes")
 	case o.Cluster != "" && o.EtcdBin != "":
 		return option.Refuse(o.EtcdBin.same(), "etcd-bin")
 	case o.EtcdBin != "", o.downloadsEtcd(), o.Image != "" && o.Runtime != "kubernetes":
@@ -68,7 +68,7 @@ func checkEtcdArgs(args []string) error {
 		if known.Lookup(name[2:]) == nil {
 			var names []string
 			known.VisitAll(func(f *flag.Flag) { names = append(names, "--"+f.Name) })
-			return hint.Unknown("flag of etcd "+embedded.Version, name, names, "to run a different etcd, use --etcd-version, --image or --etcd-bin")
+			return words.Unknown("flag of etcd "+embedded.Version, name, names, "to run a different etcd, use --etcd-version, --image or --etcd-bin")
 		}
 		if err := known.Parse([]string{arg}); err != nil {
 			return hint.Add(fmt.Errorf("--etcd-arg: %w", err), "pass the flag as --name=value")

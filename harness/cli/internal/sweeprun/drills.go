@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/scenarios"
@@ -36,7 +37,7 @@ func (s *Sweep) Choose(all []harness.Scenario) error {
 		sc, restores := recoveries[name]
 		switch {
 		case !slices.ContainsFunc(all, func(sc harness.Scenario) bool { return sc.Name == name }):
-			return hint.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
+			return words.Unknown("procedure", name, restoring, "these scenarios restore a backup: "+strings.Join(restoring, ", "))
 		case !restores:
 			return hint.Add(fmt.Errorf("scenario %s does not restore a backup, so it cannot test a policy", name),
 				"these scenarios restore a backup: %s", strings.Join(restoring, ", "))

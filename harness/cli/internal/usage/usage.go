@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // FullHelp returns the command line that shows all flags of c.
@@ -23,7 +24,7 @@ func FlagError(c *cobra.Command, err error) error {
 	if errors.As(err, &missing) && missing.GetSpecifiedShortnames() == "" {
 		var names []string
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
-		return hint.Unknown("flag", "--"+missing.GetSpecifiedName(), names, FullHelp(c)+" lists the flags")
+		return words.Unknown("flag", "--"+missing.GetSpecifiedName(), names, FullHelp(c)+" lists the flags")
 	}
 	return hint.Add(err, "%s shows the valid values of each flag", FullHelp(c))
 }
@@ -71,5 +72,5 @@ func Subcommand(c *cobra.Command, name string) (*cobra.Command, error) {
 		}
 		names = append(names, sub.Name())
 	}
-	return nil, hint.Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
+	return nil, words.Unknown("command", name, names, c.CommandPath()+" --help lists the commands")
 }

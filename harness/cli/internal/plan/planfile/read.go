@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
@@ -109,7 +110,7 @@ func (r Reader) readEntries(e entry, shared Settings) (all []Disaster, err error
 func (r Reader) readDisaster(e entry, shared Settings) (Disaster, error) {
 	d := Disaster{Name: e.key, Place: e.place, Settings: maps.Clone(shared)}
 	if !slices.Contains(r.Disasters, d.Name) {
-		return d, fmt.Errorf("%s: %w", d.Place, hint.Unknown("disaster", d.Name, r.Disasters, "the disasters are "+strings.Join(r.Disasters, ", ")))
+		return d, fmt.Errorf("%s: %w", d.Place, words.Unknown("disaster", d.Name, r.Disasters, "the disasters are "+strings.Join(r.Disasters, ", ")))
 	}
 	entries, err := r.entries(e.value)
 	if err != nil {
@@ -139,7 +140,7 @@ func checkLevel(e entry, at option.Level) error {
 	if at == option.Top {
 		known = slices.Concat(sectionKeys, known)
 	}
-	return fmt.Errorf("%s: %w", e.place, hint.Unknown("key", e.key, known, "the valid keys here are "+strings.Join(known, ", ")))
+	return fmt.Errorf("%s: %w", e.place, words.Unknown("key", e.key, known, "the valid keys here are "+strings.Join(known, ", ")))
 }
 
 func (r Reader) readSettings(entries []entry, at option.Level, into Settings) error {
