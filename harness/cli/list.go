@@ -3,9 +3,11 @@ package cli
 import (
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/reports/render"
@@ -15,9 +17,9 @@ func (a *app) listCommand() *cobra.Command {
 	var wanted []string
 	c := &cobra.Command{
 		Use:   "list",
-		Short: "list the scenarios",
-		Long: "List the scenarios. The first group is the disasters, for your runbook or your team to recover from. The other scenarios\n" +
-			"have a documented recovery, whose source is shown in brackets.",
+		Short: "list the disasters and the published procedures",
+		Long: "List the scenarios. The disasters come first: your runbook or your team must recover from them. The other scenarios\n" +
+			"run a published procedure, whose document is shown in brackets.",
 		Example: `  # List all scenarios
   firedrill list
 
@@ -30,12 +32,13 @@ func (a *app) listCommand() *cobra.Command {
 				return err
 			}
 			// People see the disasters first, because a plan consists of them. JSON has the order of the catalogue.
-			shown, err := labelled(slices.Concat(a.disasters, a.scenarios(), a.upgrades), wanted)
-			if err != nil {
-				return err
-			}
-			text := a.console.Style.List(shown)
+			groups := a.scenarioGroups(all)
+			text := listUnderHeadings(a.console.Style, groups)
 			if a.console.Format == console.Wide {
+				var shown []harness.Scenario
+				for _, g := range groups {
+					shown = append(shown, g.scenarios...)
+				}
 				text = a.console.Style.WideList(shown)
 			}
 			return a.console.Result(text, func(w io.Writer) error { return render.ListJSON(w, all) })
@@ -45,4 +48,34 @@ func (a *app) listCommand() *cobra.Command {
 	c.Flags().StringArrayVar(&wanted, "label", nil, "list only the scenarios that have this `label`; may be repeated, to add more")
 	usage.Complete(c, "label", labels(a.scenarios())...)
 	return c
+}
+
+// scenarioGroup is the scenarios under one heading of the list.
+type scenarioGroup struct {
+	heading   string
+	scenarios []harness.Scenario
+}
+
+// scenarioGroups sorts the selected scenarios under their headings, and leaves out a heading without any.
+func (a *app) scenarioGroups(selected []harness.Scenario) (groups []scenarioGroup) {
+	wanted := names(selected)
+	for _, g := range []scenarioGroup{
+		{"Disasters, for your runbook or your team to recover from", a.disasters},
+		{"Published procedures, which need no runbook", a.scenarios()},
+		{"Upgrades, which need two versions of etcd", a.upgrades},
+	} {
+		g.scenarios = slices.DeleteFunc(slices.Clone(g.scenarios), func(sc harness.Scenario) bool { return !slices.Contains(wanted, sc.Name) })
+		if len(g.scenarios) > 0 {
+			groups = append(groups, g)
+		}
+	}
+	return groups
+}
+
+func listUnderHeadings(style render.Style, groups []scenarioGroup) string {
+	var lists []string
+	for _, g := range groups {
+		lists = append(lists, g.heading+":\n"+style.List(g.scenarios))
+	}
+	return strings.Join(lists, "\n")
 }
