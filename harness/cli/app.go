@@ -115,7 +115,7 @@ func (a *app) command() *cobra.Command {
 			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
 			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n\n" +
 			config.Help,
-		Example:       "  firedrill init       # write a plan and runbooks: an example, or yours with --from HOSTS\n" + planCommands,
+		Example:       firstCommands,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -123,11 +123,11 @@ func (a *app) command() *cobra.Command {
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetHelpFunc(printHelp)
 	root.SetHelpCommand(a.helpCommand())
-	commandGroup(root, mainGroup, a.testCommand(), a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
+	commandGroup(root, mainGroup, a.testCommand(), a.statusCommand(), a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))
 	commandGroup(root, "Commands that prepare a drill", a.initCommand(), a.doctorCommand(), a.listCommand(), a.explainCommand(), a.clusterCommand(), a.runbookCommand(), a.manifestCommand())
-	commandGroup(root, "Commands that read stored results", a.statusCommand(), a.checkCommand(), a.reportCommand(), a.catalogueCommand())
+	commandGroup(root, "Commands that read stored results", a.checkCommand(), a.reportCommand())
 	commandGroup(root, inDrillGroup, a.client().Commands()...)
-	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.manCommand())
+	return usage.Group(root, a.client().ShellCommand(), a.cleanCommand(), a.versionCommand(), a.catalogueCommand(), a.manCommand())
 }
 
 func (a *app) registerCompletions(root *cobra.Command) {

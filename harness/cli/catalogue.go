@@ -23,6 +23,7 @@ func (a *app) catalogueCommand() *cobra.Command {
 
   # Update a Markdown file from the reports in a bucket
   firedrill catalogue s3://results/nightly --write scenarios.md`,
+		Hidden: true, // `make catalogue` calls it
 	}
 	return a.tableCommand(c, a.checkCatalogueReport, func(drills []reports.Report) (table, error) {
 		section := render.Catalogue(a.scenarios(), measuredOn, drills)

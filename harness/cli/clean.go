@@ -18,7 +18,7 @@ func (a *app) cleanCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "clean",
 		Short: "remove the leftovers of drills that were killed or kept",
-		Long:  "Remove the hosts and disks of drills that were killed, or kept with --keep. Running drills are not touched.",
+		Long:  "Remove the hosts and disks of drills that were killed, or kept with `firedrill run --keep`. Running drills are not touched.",
 		Example: `  # Clean this machine
   firedrill clean
 

@@ -25,9 +25,9 @@ const clusterExample = `  # Write a directory, replace its files with your nodes
 func (a *app) clusterCommand() *cobra.Command {
 	return usage.Group(&cobra.Command{
 		Use:   "cluster",
-		Short: "describe your own cluster, for --cluster",
-		Long: "Describe your cluster with a directory of files from its nodes. --cluster DIR starts system containers " +
-			"(Debian\ncontainers with systemd and ssh) that have these files.",
+		Short: "import or describe your own cluster",
+		Long: "Describe your cluster with a directory of files from its nodes. `firedrill run --cluster DIR` starts system\n" +
+			"containers (Debian containers with systemd and ssh) that have these files.",
 		Example: importExample + "\n\n" + clusterExample,
 	}, a.importClusterCommand(), a.diffClusterCommand(), a.newClusterCommand())
 }

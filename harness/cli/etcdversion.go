@@ -24,7 +24,7 @@ import (
 const ofNodes = "nodes"
 
 func (h *hostFlags) addEtcdVersion() {
-	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21; \"nodes\" selects the version in the --cluster directory. "+
+	h.flags.StringVar(&h.etcdVersion, "etcd-version", "", "run this `version` of etcd, such as 3.5.21; \"nodes\" selects the version in your cluster directory. "+
 		"The official release is downloaded and cached, unless that version is built into firedrill")
 	h.flags.StringVar(&h.Etcd.Mirror, "etcd-mirror", "", "download etcd from this `URL` (default: "+download.EtcdURL+")")
 }

@@ -78,24 +78,29 @@ const (
 	inDrillGroup = "Commands that work only inside a runbook or a game day's shell"
 )
 
+// firstCommands are the commands with which the README and the first guide begin too.
+const firstCommands = `  firedrill run kubeadm-force-new-cluster   # a published recovery; needs no Docker
+  firedrill init                            # write an example plan and runbooks
+  firedrill test data-lost                  # test the plan's restore script`
+
 const moreHelp = `Usage:
   firedrill COMMAND --help   describe a command
-  firedrill list             list the disasters and documented scenarios
+  firedrill list             list the disasters and published procedures
   firedrill help WORD        search the manual, or read a page such as start
-  firedrill help commands    list all commands, such as doctor
+  firedrill help commands    list more commands, such as doctor
   firedrill help manual      list all pages: troubleshooting, configuration, …
-Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 error.
+Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 error.
 `
 
-// printRootHelp prints the top-level help, which fits on one screen and starts with the commands for a plan. Inside a drill it
-// lists the commands that work there instead.
+// printRootHelp prints the top-level help, which fits on one screen. Inside a drill it lists the commands that work there
+// instead of the main ones.
 func printRootHelp(root *cobra.Command) {
 	w := root.OutOrStdout()
 	fmt.Fprintf(w, "%s\n", words.FirstLine(root.Long))
 	group := inDrillGroup
 	if os.Getenv(bastion.SocketVariable) == "" {
 		group = mainGroup
-		fmt.Fprintf(w, "Start with a plan:\n%s\n\n", root.Example)
+		fmt.Fprintf(w, "Get started, in an empty directory:\n%s\n\n", root.Example)
 	}
 	fmt.Fprintf(w, "%s:\n%s\n%s", group, listCommands(root, group), moreHelp)
 }

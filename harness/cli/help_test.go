@@ -1,14 +1,18 @@
 package cli
 
 import (
+	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	"mvdan.cc/sh/v3/syntax"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/manualpage"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
@@ -83,6 +87,97 @@ func TestHelpShowsEverythingInSmallGroups(t *testing.T) {
 			if group.VisitAll(func(*pflag.Flag) { n++ }); n > 12 {
 				t.Errorf("the full help of %s has %d flags under %q: begin another flagGroup", c.CommandPath(), n, group.Name())
 			}
+		}
+	}
+}
+
+// flagsOfOtherPrograms removes the phrases of the help in which a flag is not firedrill's.
+var flagsOfOtherPrograms = strings.NewReplacer(
+	"Pass --name or --name=value", "", "--name=value", "", "gpg --decrypt", "", "each runbook with --check", "", "With --check, the script", "")
+
+// A reader tries each flag that a command's help names. So it must be that command's, or follow the name of the one that has it.
+func TestHelpNamesOnlyFlagsOfItsCommand(t *testing.T) {
+	t.Parallel()
+	for _, c := range allCommands(commandTree())[1:] { // the root describes the flags of all commands
+		if strings.HasPrefix(c.CommandPath(), "firedrill completion") { // cobra wrote this help
+			continue
+		}
+		texts := []string{c.Short, c.Long}
+		for line := range strings.Lines(c.Example) {
+			if _, comment, found := strings.Cut(line, "# "); found {
+				texts = append(texts, comment)
+			}
+		}
+		for _, group := range flagGroups(c) {
+			texts = append(texts, group.Name())
+			group.VisitAll(func(f *pflag.Flag) { texts = append(texts, f.Usage) })
+		}
+		for _, text := range texts {
+			for _, flag := range strayFlags(c, text) {
+				t.Errorf("the help of %s names %s, which it lacks; name the command that has it: %s", c.CommandPath(), flag, text)
+			}
+		}
+	}
+}
+
+func TestStrayFlagsAreFound(t *testing.T) {
+	t.Parallel()
+	rehearse, _, _ := commandTree().Find([]string{"rehearse"})
+	for text, want := range map[string]string{
+		"see --max-age, and flags after --":       "",
+		"the version in the --cluster directory":  "--cluster",
+		"(default: --gone=1)":                     "--gone",
+		"as `firedrill run\n--cluster DIR` does":  "",
+		"as `cluster diff --update` does":         "",
+		"as `firedrill status --cluster` does":    "--cluster",
+		"like run, but without the flag --victim": "--victim",
+	} {
+		if got := strings.Join(strayFlags(rehearse, text), " "); got != want {
+			t.Errorf("%q has the stray flags %q, want %q", text, got, want)
+		}
+	}
+}
+
+// strayFlags returns the flags in a text that belong neither to c nor to a command whose name is directly before them.
+func strayFlags(c *cobra.Command, text string) (stray []string) {
+	text = flagsOfOtherPrograms.Replace(strings.Join(strings.Fields(text), " "))
+	tokens := strings.FieldsFunc(text, func(r rune) bool { return r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	for i, token := range tokens {
+		name, isFlag := strings.CutPrefix(token, "--")
+		if !isFlag || name == "" || name == "help" || c.Flag(name) != nil {
+			continue
+		}
+		before := " " + strings.Join(tokens[:i], " ")
+		isNamedOwner := func(other *cobra.Command) bool {
+			return other.Flag(name) != nil && strings.HasSuffix(before, strings.TrimPrefix(other.CommandPath(), "firedrill"))
+		}
+		if !slices.ContainsFunc(allCommands(c.Root())[1:], isNamedOwner) {
+			stray = append(stray, token)
+		}
+	}
+	return stray
+}
+
+func TestHelpReadmeAndFirstGuideBeginWithTheSameCommands(t *testing.T) {
+	t.Parallel()
+	calls := func(code string) (found []string) {
+		for line := range strings.Lines(code) {
+			if command, _, _ := strings.Cut(line, "#"); strings.HasPrefix(strings.TrimSpace(command), "firedrill ") {
+				found = append(found, strings.TrimSpace(command))
+			}
+		}
+		return found
+	}
+	want := calls(firstCommands)
+	for _, file := range []string{"README.md", manualpage.Dir + "/01-start.md"} {
+		page, err := os.ReadFile("../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, rest, _ := strings.Cut(string(page), "```")
+		firstBlock, _, _ := strings.Cut(rest, "```")
+		if got := calls(firstBlock); !slices.Equal(got, want) {
+			t.Errorf("%s begins with %q, want %q", file, got, want)
 		}
 	}
 }

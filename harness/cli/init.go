@@ -21,12 +21,6 @@ import (
 
 const testPlanCommand = "  firedrill test       # do our runbooks work?"
 
-// planCommands are the commands that need no arguments next to a plan.
-const planCommands = testPlanCommand + `
-  firedrill policy     # how long does a restore take, and how much can we lose?
-  firedrill rehearse   # does last night's backup restore?
-  firedrill status     # could we recover today?`
-
 type initOptions struct {
 	dir     string
 	hosts   []string

@@ -22,7 +22,8 @@ func (a *app) manCommand() *cobra.Command {
 		Example: `  # Write the pages, and read the first
   firedrill man pages
   man -l pages/firedrill.1`,
-		Args: usage.OneArg,
+		Args:   usage.OneArg,
+		Hidden: true, // `make release` calls it
 		RunE: func(c *cobra.Command, args []string) error {
 			root := c.Root()
 			root.DisableAutoGenTag = true

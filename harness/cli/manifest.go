@@ -52,8 +52,8 @@ func (a *app) manifestCommand() *cobra.Command {
 func (a *app) manifestAccountCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "service-account",
-		Short: "print the service account for --runtime kubernetes",
-		Long:  "Print the service account for --runtime kubernetes, with the fewest permissions that drills need.",
+		Short: "print the service account for drills whose hosts are pods",
+		Long:  "Print the service account for `firedrill run --runtime kubernetes`, with the fewest permissions that drills need.",
 		Example: `  # Create the account
   firedrill manifest service-account | kubectl apply -f -`,
 		Args: usage.NoArgs,
@@ -97,10 +97,10 @@ func (a *app) manifestRunCommand() *cobra.Command {
 		Short: "print a CronJob that runs drills every week",
 		Long: "Print a CronJob that runs drills every week, and puts their reports into a bucket. Flags after -- are passed to\n" +
 			"`firedrill run`.\n\n" +
-			"Hosts are processes in the job's pod. With --runtime kubernetes they are pods too, and the job needs the account that\n" +
-			"`firedrill manifest service-account` prints.\n\n" +
+			"Hosts are processes in the job's pod. With `firedrill run --runtime kubernetes` they are pods too, and the job needs\n" +
+			"the account that `firedrill manifest service-account` prints.\n\n" +
 			"--pods splits the drills among the pods of an Indexed Job, and Kubernetes runs as many pods as its nodes have room for.\n" +
-			"With --runtime kubernetes, one pod runs at a time unless you set --parallel, because the hosts also need capacity.\n" +
+			"If the hosts are pods, one pod runs at a time unless you set --parallel, because the hosts also need capacity.\n" +
 			"`firedrill report merge s3://BUCKET/PATH/JOB` combines the results.",
 		Example: `  # Run one drill every week
   firedrill manifest run etcd-snapshot-restore >weekly.yaml
@@ -201,7 +201,7 @@ func (a *app) printShardedJob(c *cobra.Command, job cronJob, hosts *hostFlags, a
 }
 
 func (j *cronJob) shardFlags(c *cobra.Command) {
-	c.Flags().IntVar(&j.Parallel, "parallel", 0, "run `n` pods at a time (default: all, or 1 with --runtime kubernetes)")
+	c.Flags().IntVar(&j.Parallel, "parallel", 0, "run `n` pods at a time (default: all, or 1 if the hosts are pods)")
 	c.Flags().IntVar(&j.Pods, "pods", 1, "split the drills among `n` pods")
 }
 

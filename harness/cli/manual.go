@@ -36,7 +36,7 @@ var commandTopics = map[string][]string{
 	"firedrill cluster":        {"your-cluster"},
 	"firedrill report":         {"results reports"},
 	"firedrill clean":          {"start clean-up-and-remove-old-results"},
-	"firedrill host":           {"host-commands"},
+	"firedrill host":           {"host-commands", "runbook-commands"},
 }
 
 // printTopics ends the help of a command with its pages of the manual.

@@ -15,31 +15,48 @@ import (
 )
 
 func TestReferenceOfFlagsIsCurrent(t *testing.T) {
-	var sections []commandSection
+	goldenReference(t, "flags", commandSections(false))
+}
+
+func TestReferenceOfRunbookCommandsIsCurrent(t *testing.T) {
+	goldenReference(t, "runbook-commands", commandSections(true))
+}
+
+// commandSections describes either the commands that work only inside a drill, or all others.
+func commandSections(inDrill bool) (sections []commandSection) {
 	describedAt := map[referenceRow]string{}
-	for _, c := range commandsInReference(newHelpApp().command()) {
+	for _, c := range commandsInReference(newHelpApp().command(), inDrill) {
 		sections = append(sections, sectionOfCommand(c, describedAt))
 	}
-	goldenReference(t, "flags", sections)
+	return sections
 }
 
 func TestReferenceOfCommandsIsCurrent(t *testing.T) {
+	const maxCommands = 20
 	root := newHelpApp().command()
 	var tables []referenceTable
+	listed := 0
 	for _, group := range append(root.Groups(), &cobra.Group{Title: "Other commands"}) {
+		if group.ID == inDrillGroup {
+			continue
+		}
 		table := referenceTable{Text: group.Title + ":", Column: "command"}
 		for _, c := range root.Commands() {
-			if c.GroupID == group.ID {
+			if c.GroupID == group.ID && c.IsAvailableCommand() {
 				table.Rows = append(table.Rows, referenceRow{Key: c.Name(), Meaning: helpAsMarkdown(c.Short)})
 			}
 		}
 		tables = append(tables, table)
+		listed += len(table.Rows)
+	}
+	if listed > maxCommands {
+		t.Errorf("firedrill help commands lists %d commands, want at most %d", listed, maxCommands)
 	}
 	goldenReference(t, "commands", tables)
 }
 
 // commandsInReference returns the commands in the groups of the help. run comes first, because the others share its flags.
-func commandsInReference(root *cobra.Command) (commands []*cobra.Command) {
+func commandsInReference(root *cobra.Command, inDrill bool) (commands []*cobra.Command) {
 	rank := func(c *cobra.Command) int {
 		if c.Name() == "run" {
 			return -1
@@ -50,7 +67,9 @@ func commandsInReference(root *cobra.Command) (commands []*cobra.Command) {
 		return slices.IndexFunc(root.Groups(), func(g *cobra.Group) bool { return g.ID == c.GroupID })
 	}
 	for _, c := range slices.SortedStableFunc(slices.Values(root.Commands()), func(a, b *cobra.Command) int { return rank(a) - rank(b) }) {
-		commands = append(commands, allCommands(c)...)
+		if (c.GroupID == inDrillGroup) == inDrill {
+			commands = append(commands, allCommands(c)...)
+		}
 	}
 	return slices.DeleteFunc(commands, func(c *cobra.Command) bool { return !c.IsAvailableCommand() })
 }

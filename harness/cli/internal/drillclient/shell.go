@@ -26,7 +26,7 @@ func (cl Client) ShellCommand() *cobra.Command {
 			"etcdutl, the ETCDCTL_ variables point at the cluster, and the FIREDRILL_ variables name the hosts, their addresses\n" +
 			"and the backups. `eval \"$(firedrill env)\"` updates them. `firedrill host` reaches the hosts. Calls of these three\n" +
 			"programs are recorded under NAME; other commands are not.\n\n" +
-			"On a game day with --cluster, the shell is bash on the workstation. There `ssh m2` reaches a host, and each line that\n" +
+			"In system containers, the shell is bash on the workstation. There `ssh m2` reaches a host, and each line that\n" +
 			"you type is recorded under NAME.\n\n" +
 			"The shell shows the alert and the facilitator's hints. It closes when you exit, or when the game day ends.\n" +
 			"On a terminal, the verdict is printed afterwards.\n\n" +
