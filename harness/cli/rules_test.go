@@ -28,7 +28,7 @@ func TestCommandsHaveTheFlagsOfTheTable(t *testing.T) {
 	}
 }
 
-// TestEveryRuleRefusesItsOptions also holds that package drill enforces its rules, for the reasons that the manual gives.
+// TestEveryRuleRefusesItsOptions also checks that package drill enforces its rules, and that each error gives its reason.
 func TestEveryRuleRefusesItsOptions(t *testing.T) {
 	enterPairsDirectory(t)
 	for _, rule := range option.Rules() {
@@ -98,27 +98,18 @@ func TestHintsNameOnlyOptionsOfTheirCommand(t *testing.T) {
 	}
 }
 
+// The page omits the rules that always refuse a command, because their errors explain them.
 func TestReferenceOfCombinationsIsCurrent(t *testing.T) {
 	flags := func(terms ...string) string { return "`--" + strings.Join(terms, "`, `--") + "`" }
-	ignored := map[option.Source]string{
-		option.File:     "; a value from the configuration file is ignored instead",
-		option.Variable: "; a value from a variable or the configuration file is ignored instead",
-	}
 
-	type row struct{ Options, Rule, Reason, Commands string }
-	var rows []row
+	type row struct{ Options, Condition string }
+	rows := map[option.Source][]row{}
 	for _, rule := range option.Rules() {
-		text := "excludes " + flags(rule.Excludes...)
+		condition := "with " + flags(rule.Excludes...)
 		if rule.Needs != "" {
-			text = "requires " + flags(rule.Needs)
+			condition = "without " + flags(rule.Needs)
 		}
-		if rule.If != "" {
-			text += ", if used with " + flags(rule.If)
-		}
-		if rule.Unless != "" {
-			text += ", except with " + flags(rule.Unless)
-		}
-		rows = append(rows, row{flags(rule.Terms...), text + ignored[rule.Ignores], rule.Reason, strings.Join(rule.Commands().Names(), ", ")})
+		rows[rule.Ignores] = append(rows[rule.Ignores], row{flags(rule.Terms...), condition})
 	}
-	goldenReference(t, "combinations", rows)
+	goldenReference(t, "combinations", map[string][]row{"Variable": rows[option.Variable], "File": rows[option.File]})
 }

@@ -1,6 +1,14 @@
 // Package status compares stored results with a plan, and says whether its recovery is proven today. `firedrill status` and the
 // record for auditors show the same Status. The package starts nothing and connects to nothing.
 //
+// The runbooks count as working only if none needs sudo or a program that cluster.yaml says the nodes lack. With an RPO, both the
+// backup job's interval and `policy.interval` must be shorter than it. The restore time of a few runs is assumed to be typical.
+//
+// A changed limit needs a new run only if the stored result lacks the measurement. A change of `victim`, `replacement`,
+// `complication` or `twice` adds drills, and leaves the others current. These are not inputs: `decrypt-command`, the paths in
+// `age-identity`, `token-file` and `encryption-config`, the list `exclude`, comments in cluster.yaml, and firedrill's own results.
+// A flag or a variable that overrides a key changes the inputs as the key would.
+//
 // If no drill saw a schedule, the status says that it assumes `policy.interval`, unless the last diff found only jobs that do not
 // run.
 //
