@@ -9,7 +9,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,6 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -63,10 +63,8 @@ type app struct {
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
 
-	saltWarning, privateWarning sync.Once
-
 	// cache has the cluster and the runbooks for planning. A command must not use it for files that it changes.
-	cache *drill.InputCache
+	cache *memo.Cache
 
 	code int // exit code to use if the command returns no error
 }
@@ -74,7 +72,7 @@ type app struct {
 // execute runs the command line and returns the exit code. A panic is converted to an error, because Go would exit with code 2,
 // which firedrill uses for an inconclusive drill.
 func (a *app) execute(ctx context.Context, args []string) int {
-	a.cache = new(drill.InputCache)
+	a.cache = new(memo.Cache)
 	root := a.command()
 	root.SetArgs(args)
 	if slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd) {

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -130,7 +131,7 @@ func TestAClusterDiffThatHangsEndsReady(t *testing.T) {
 	bin, err := filepath.Abs("bin")
 	s.must(err)
 	t.Setenv("PATH", bin+":"+os.Getenv("PATH"))
-	checksum, _, err := drill.ClusterChecksums(drill.Options{Cluster: "cluster"})
+	checksum, _, err := layout.Checksums(nil, "cluster")
 	s.must(err)
 	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: s.now, Cluster: "cluster", Verdict: results.DiffUnchanged, Checksum: checksum}))
 

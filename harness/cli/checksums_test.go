@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 )
 
@@ -14,19 +15,19 @@ func TestChecksumsCannotConfirmAPasswordFromAFlag(t *testing.T) {
 	for flag, prefix := range map[string]string{"arg": "--password=", "set": "PASSWORD=", "input": ""} {
 		for _, isInPlan := range []bool{false, true} {
 			checksums := func(password string) map[string]string {
-				r := planRun{command: option.Test, flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
+				r := inputs.Run{Command: option.Test, Flags: pflag.NewFlagSet("", pflag.ContinueOnError)}
 				for _, name := range append(option.Recorded(option.Test), "runbook", "victim") {
-					if r.flags.Lookup(name) == nil {
-						r.flags.StringArray(name, nil, "")
+					if r.Flags.Lookup(name) == nil {
+						r.Flags.StringArray(name, nil, "")
 					}
 				}
-				if err := r.flags.Set(flag, prefix+password); err != nil {
+				if err := r.Flags.Set(flag, prefix+password); err != nil {
 					t.Fatal(err)
 				}
 				if isInPlan {
-					r.settings = planfile.Settings{flag: {Values: []string{prefix + password}}}
+					r.Settings = planfile.Settings{flag: {Values: []string{prefix + password}}}
 				}
-				return r.checksumsOfKeys()
+				return r.ChecksumsOfKeys()
 			}
 			if differ := !maps.Equal(checksums("Winter24"), checksums("Summer25")); differ != isInPlan {
 				t.Errorf("--%s, in the plan: %t: the checksums differ: %t, want %t", flag, isInPlan, differ, isInPlan)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 // githubTriggers is the part of a workflow that decides when it runs.
@@ -61,7 +61,7 @@ func TestWorkflowOfInitRunsOnlyForTheFilesOfItsPlan(t *testing.T) {
 		t.Run(c.command, func(t *testing.T) {
 			t.Chdir(newRepository(t))
 			if c.cluster != "" {
-				if err := drill.WriteCluster(c.cluster, planfile.ExampleCluster); err != nil {
+				if err := layout.Write(c.cluster, planfile.ExampleCluster); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -9,14 +9,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
-
-// builtInClusters are the values of --cluster that are not directories.
-var builtInClusters = []string{"systemd", "kubeadm", "docker"}
 
 const clusterExample = `  # Write a directory, replace its files with your nodes' files, and check how firedrill interprets them
   firedrill cluster new our-cluster
@@ -42,17 +40,17 @@ func (a *app) newClusterCommand() *cobra.Command {
 		Args:    usage.OneArg,
 		RunE: func(c *cobra.Command, args []string) error {
 			dir := filepath.Clean(args[0])
-			if err := drill.WriteCluster(dir, from); err != nil {
+			if err := layout.Write(dir, from); err != nil {
 				return err
 			}
-			a.warnOfIgnored(c.Context(), filesOfCluster(clusterPath(dir), nil)...)
+			a.warnOfIgnored(c.Context(), generate.FilesOfCluster(clusterPath(dir), nil)...)
 			a.console.Say("wrote %s; replace its files with your nodes' files, and then check how firedrill interprets them:\n"+
 				"  firedrill run quorum-lost --cluster %[1]s --runbook FILE --dry-run", words.Quote(clusterPath(dir)))
 			return nil
 		},
 	}
-	c.Flags().StringVar(&from, "from", builtInClusters[0], "start from this `cluster`: systemd, kubeadm or docker")
-	usage.Complete(c, "from", builtInClusters...)
+	c.Flags().StringVar(&from, "from", layout.Builtins[0], "start from this `cluster`: systemd, kubeadm or docker")
+	usage.Complete(c, "from", layout.Builtins...)
 	return c
 }
 
@@ -82,5 +80,5 @@ func completeCluster(c *cobra.Command, _ []string, _ string) ([]string, cobra.Sh
 	if c.Name() == "diff" {
 		return nil, cobra.ShellCompDirectiveDefault
 	}
-	return builtInClusters, cobra.ShellCompDirectiveDefault
+	return layout.Builtins, cobra.ShellCompDirectiveDefault
 }

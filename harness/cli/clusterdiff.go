@@ -9,25 +9,28 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/drift"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 type diffOptions struct {
-	diff     drill.DiffOptions
+	diff     clusterimport.DiffOptions
 	planFile string
 	out      string
 
@@ -96,7 +99,7 @@ func (a *app) chooseDiffCluster(c *cobra.Command, o *diffOptions) (err error) {
 	dir := cmp.Or(o.diff.Dir, planned, defaultImportDir)
 	const advice = "pass --cluster DIR, with a directory from `firedrill cluster import` or `firedrill init --from`"
 	switch {
-	case slices.Contains(builtInClusters, dir):
+	case slices.Contains(layout.Builtins, dir):
 		return hint.Add(fmt.Errorf("the cluster %s is built in, so it has no nodes to compare", dir), advice)
 	case !isDirectory(dir):
 		return hint.Add(fmt.Errorf("there is no cluster directory %s", dir), advice)
@@ -108,20 +111,10 @@ func (a *app) chooseDiffCluster(c *cobra.Command, o *diffOptions) (err error) {
 
 	o.diff.Dir = clusterPath(planned)
 	o.plan = plan
-	o.diff.RPO = rpoOf(plan)
-	o.diff.BackupSettings = backupSettingsOf(plan)
-	o.diff.PlannedBytes, err = largestPlannedSize(plan)
+	o.diff.RPO = plan.RPO()
+	o.diff.BackupSettings = plan.BackupSettingsFile()
+	o.diff.PlannedBytes, err = plan.LargestSize()
 	return err
-}
-
-// backupSettingsOf returns the path of the starter job's settings, which are next to a runbook. The file need not exist.
-func backupSettingsOf(plan planfile.Plan) string {
-	for _, runbook := range runbookFilesOf(plan) {
-		if name := filepath.Join(filepath.Dir(runbook), filepath.Base(planfile.BackupSettings)); exists(name) {
-			return name
-		}
-	}
-	return filepath.Join(filepath.Dir(plan.Path), planfile.BackupSettings)
 }
 
 func isSameDirectory(a, b string) bool {
@@ -133,27 +126,14 @@ func isSameDirectory(a, b string) bool {
 	return err == nil && os.SameFile(first, second)
 }
 
-// largestPlannedSize returns the largest of the plan's policy.sizes, or 0.
-func largestPlannedSize(plan planfile.Plan) (largest int64, err error) {
-	sizes := plan.Policy["sizes"]
-	for text := range strings.SplitSeq(strings.Join(sizes.Values, ","), ",") {
-		if config.IsEmpty(text) {
-			continue
-		}
-		size, err := policy.ParseSize(strings.TrimSpace(text))
-		if err != nil {
-			return 0, fmt.Errorf("%s: %w", sizes.Place, err)
-		}
-		largest = max(largest, int64(size))
-	}
-	return largest, nil
-}
-
 func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
-	before, _ := starter.Load(drill.Options{Cluster: o.diff.Dir}) // an update may repair the directory
+	var before map[string]string
+	if set, err := generate.Starters(drill.Options{Cluster: o.diff.Dir}); err == nil { // an update may repair the directory
+		before = set.Files()
+	}
 	o.diff.Progress = func(line string) { a.console.Say("%s", line) }
 	dir := cmp.Or(o.out, defaultRunsDir)
-	subject := locationOf(o.plan, "cluster").Subject
+	subject := status.LocationOf(o.plan, "cluster").Subject
 	endAttempt := func() {}
 	if subject != "" {
 		o.diff.Begin = func() (err error) {
@@ -161,10 +141,10 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 			return err
 		}
 	}
-	diff, err := drill.DiffCluster(ctx, o.diff)
+	diff, err := clusterimport.Diff(ctx, o.diff)
 	switch {
 	case err != nil && ctx.Err() != nil:
-		diff.Unread = append(diff.Unread, drill.DiffFinding{Text: "the comparison was interrupted"})
+		diff.Unread = append(diff.Unread, clusterimport.Finding{Text: "the comparison was interrupted"})
 	case err != nil && len(diff.Differences)+len(diff.Unread) == 0:
 		return err
 	case o.diff.DryRun:
@@ -172,11 +152,12 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 		return err
 	}
 
-	after, unusable := starter.Load(drill.Options{Cluster: o.diff.Dir})
-	var runbooks runbookReview
+	after, unusable := generate.Starters(drill.Options{Cluster: o.diff.Dir})
+	var runbooks drift.RunbookReview
 	if unusable == nil {
-		runbooks = reviewRunbooks(o, before, after, len(diff.Updated) > 0)
-		a.reviewVictims(o, &diff)
+		review := drift.Review{Plan: o.plan, Dir: o.diff.Dir, Update: o.diff.Update, Scenario: a.named, Warn: a.console.WarnOnce}
+		runbooks = review.Runbooks(before, after, len(diff.Updated) > 0)
+		review.Victims(&diff)
 	} else if len(diff.Updated) > 0 {
 		unusable = hint.Add(fmt.Errorf("%s was updated, but a drill cannot use it yet: %w", o.diff.Dir, unusable),
 			"fix the files, and run `firedrill cluster diff` again to see which runbooks to update")
@@ -184,14 +165,14 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 	}
 
 	if len(diff.Updated) > 0 {
-		a.warnOfIgnored(ctx, filesOfCluster(o.diff.Dir, nil)...)
+		a.warnOfIgnored(ctx, generate.FilesOfCluster(o.diff.Dir, nil)...)
 	}
 
-	result := diffResult(o.diff.Dir, diff)
+	result := drift.Result(o.diff.Dir, diff)
 	result.Subject = subject
 	result.WasUpdate = o.diff.Update
-	result.Checksum = a.storedClusterChecksum(ctx, o.plan, o.diff.Dir)
-	result.Regenerate = runbooks.outdated
+	result.Checksum = a.salting().ClusterChecksum(ctx, o.plan, o.diff.Dir)
+	result.Regenerate = runbooks.Outdated
 	switch result.Verdict {
 	case results.DiffChanged:
 		a.code = exitViolated
@@ -206,38 +187,13 @@ func (a *app) diffCluster(ctx context.Context, o diffOptions) error {
 			endAttempt()
 		}
 	}
-	text := diffSections(diff) + runbooks.text + diffSummary(o.diff.Dir, diff)
+	text := drift.Sections(diff) + runbooks.Text + drift.Summary(o.diff.Dir, diff)
 	return errors.Join(err, a.console.Result(harness.Printable(text), console.Line(result)))
 }
 
 func storeDiff(dir string, result results.Diff) error {
-	if err := drill.MakeRunsDir(dir); err != nil {
+	if err := runsdir.Make(dir); err != nil {
 		return err
 	}
 	return results.SaveDiff(dir, result)
-}
-
-// diffResult returns the form of a comparison that is stored, and printed as JSON.
-func diffResult(dir string, diff drill.ClusterDiff) results.Diff {
-	stored := func(findings []drill.DiffFinding) (all []results.DiffFinding) {
-		for _, f := range findings {
-			all = append(all, results.DiffFinding{Host: f.Host, Text: f.Text})
-		}
-		return all
-	}
-	return results.Diff{
-		Time: time.Now().UTC(), Cluster: filepath.Clean(dir), Verdict: diffVerdict(diff),
-		Differences: stored(diff.Differences), Unread: stored(diff.Unread), Updated: stored(diff.Updated),
-		Edits: stored(diff.Edits), Notes: stored(diff.Notes), NoJobRuns: diff.NoJobRuns, StarterJobWorks: diff.StarterJobWorks,
-	}
-}
-
-func diffVerdict(diff drill.ClusterDiff) results.DiffVerdict {
-	switch {
-	case len(diff.Differences) > 0:
-		return results.DiffChanged
-	case len(diff.Unread) > 0:
-		return results.DiffIncomplete
-	}
-	return results.DiffUnchanged
 }

@@ -8,7 +8,8 @@ import (
 
 	"github.com/onsi/gomega"
 
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/drift"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 )
 
 // writeMembers replaces the directory "ours" with a cluster of these hosts.
@@ -34,11 +35,11 @@ func TestAnUpdateRenamesTheReplacedVictimOfAGeneratedPlan(t *testing.T) {
 	const file = "plan/firedrill.yaml"
 	g := gomega.NewWithT(t)
 	p := newPlanApp(t)
-	review := func(text string, update bool) (diff drill.ClusterDiff) {
+	review := func(text string, update bool) (diff clusterimport.Report) {
 		writeInput(t, file, text)
 		plan, err := p.readPlan(file)
 		g.Expect(err).NotTo(gomega.HaveOccurred())
-		p.reviewVictims(diffOptions{plan: plan, diff: drill.DiffOptions{Dir: "./ours", Update: update}}, &diff)
+		drift.Review{Plan: plan, Dir: "./ours", Update: update, Scenario: p.named, Warn: p.console.WarnOnce}.Victims(&diff)
 		return diff
 	}
 

@@ -5,17 +5,19 @@ import (
 
 	. "github.com/onsi/gomega"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/drift"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 func TestRunbooksAreNamedUntilTheyAreUpdated(t *testing.T) {
 	g := NewWithT(t)
 	p := newPlanApp(t)
-	load := func(settings string) starter.Set {
+	load := func(settings string) *starter.Set {
 		writeInput(t, "cluster/cluster.yaml", settings)
-		set, err := starter.Load(drill.Options{Cluster: "./cluster"})
+		set, err := generate.Starters(drill.Options{Cluster: "./cluster"})
 		g.Expect(err).NotTo(HaveOccurred())
 		return set
 	}
@@ -32,17 +34,17 @@ disasters:
 `)
 	plan, err := p.readPlan(planfile.Name)
 	g.Expect(err).NotTo(HaveOccurred())
-	o := diffOptions{diff: drill.DiffOptions{Dir: "./cluster"}, plan: plan}
-	g.Expect(reviewRunbooks(o, before, before, false)).To(BeZero())
+	review := drift.Review{Dir: "./cluster", Plan: plan}
+	g.Expect(review.Runbooks(before.Files(), before, false)).To(BeZero())
 
 	after := load("system: {tools: [/opt/bin/etcdctl, /opt/bin/etcdutl]}")
-	g.Expect(reviewRunbooks(o, before, after, true).text).To(MatchRegexp(`(?s)restore.sh.*single.sh.*\n  firedrill runbook update\n.*by hand.*own.sh`))
+	g.Expect(review.Runbooks(before.Files(), after, true).Text).To(MatchRegexp(`(?s)restore.sh.*single.sh.*\n  firedrill runbook update\n.*by hand.*own.sh`))
 	p.call("runbook update single.sh", exitHeld, "updated single.sh")
-	g.Expect(reviewRunbooks(o, after, after, false).outdated).To(ConsistOf("full/runbooks/restore.sh"))
+	g.Expect(review.Runbooks(after.Files(), after, false).Outdated).To(ConsistOf("full/runbooks/restore.sh"))
 	p.call("runbook update", exitHeld, "updated full/runbooks/facts.bash")
-	g.Expect(reviewRunbooks(o, after, after, false)).To(BeZero())
+	g.Expect(review.Runbooks(after.Files(), after, false)).To(BeZero())
 
 	unfit := load("system: {tools: [/opt/bin/etcdctl]}")
-	g.Expect(reviewRunbooks(o, after, unfit, true).text).To(MatchRegexp(`restore.sh: .*m1 has no etcdutl`))
+	g.Expect(review.Runbooks(after.Files(), unfit, true).Text).To(MatchRegexp(`restore.sh: .*m1 has no etcdutl`))
 	p.call("runbook update", exitViolated, "m1 has no etcdutl")
 }

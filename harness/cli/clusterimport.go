@@ -6,8 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -23,7 +25,7 @@ const defaultImportDir = "our-cluster"
 const sshArgUsage = "pass this `argument` to ssh, such as -p2222; may be repeated"
 
 func (a *app) importClusterCommand() *cobra.Command {
-	var o drill.ImportOptions
+	var o clusterimport.Options
 	c := &cobra.Command{
 		Use:   "import [USER@]HOST...",
 		Short: "create a cluster directory from your running nodes, over ssh",
@@ -38,7 +40,7 @@ func (a *app) importClusterCommand() *cobra.Command {
 			if err := a.importCluster(c.Context(), o); err != nil || o.DryRun {
 				return err
 			}
-			a.warnOfIgnored(c.Context(), filesOfCluster(clusterPath(o.Dir), nil)...)
+			a.warnOfIgnored(c.Context(), generate.FilesOfCluster(clusterPath(o.Dir), nil)...)
 			a.console.Print(stepsAfterImport(clusterPath(o.Dir)))
 			return nil
 		},
@@ -56,9 +58,9 @@ func (a *app) importClusterCommand() *cobra.Command {
 }
 
 // importCluster imports the nodes, and prints the progress and the result.
-func (a *app) importCluster(ctx context.Context, o drill.ImportOptions) error {
+func (a *app) importCluster(ctx context.Context, o clusterimport.Options) error {
 	o.Progress = func(line string) { a.console.Say("%s", line) }
-	text, err := drill.ImportCluster(ctx, o)
+	text, err := clusterimport.Run(ctx, o)
 	a.console.Print(text)
 	return err
 }
@@ -66,7 +68,7 @@ func (a *app) importCluster(ctx context.Context, o drill.ImportOptions) error {
 func stepsAfterImport(cluster string) string {
 	flag := "--cluster " + words.Quote(cluster)
 	preview := "firedrill run quorum-lost " + flag + " --runbook FILE --dry-run"
-	if namesEtcdRelease(cluster, nil) {
+	if planfile.NamesEtcdRelease(cluster, nil) {
 		preview += " --etcd-version " + ofNodes
 	}
 	return "Next, write a plan with runbooks, or preview a drill of your own runbook:\n  firedrill init " + flag + "\n  " + preview + "\n"

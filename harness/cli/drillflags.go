@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -98,8 +99,8 @@ func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 }
 
 // complete sets the options of a drill that no flag sets directly.
-func (o *drillFlags) complete(flags *pflag.FlagSet, cache *drill.InputCache) {
-	o.drill = o.drill.WithCache(cache)
+func (o *drillFlags) complete(flags *pflag.FlagSet, cache *memo.Cache) {
+	o.drill.Cache = cache
 	o.hosts.cache = cache
 	if !flags.Changed("seed") && o.drill.Seed == 0 {
 		o.drill.Seed = 1 + rand.Int64N(maxSeed)

@@ -3,21 +3,16 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/doctor"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 // ofNodes is the value of --etcd-version that stands for the version in the cluster's directory.
@@ -28,9 +23,6 @@ func (h *hostFlags) addEtcdVersion() {
 		"The official release is downloaded and cached, unless that version is built into firedrill")
 	h.flags.StringVar(&h.Etcd.Mirror, "etcd-mirror", "", "download etcd from this `URL` (default: "+download.EtcdURL+")")
 }
-
-// releaseOfEtcd matches the official release in a version that may have a vendor's suffix, such as 3.5.21-0.
-var releaseOfEtcd = lazyregexp.New(`^\d+\.\d+\.\d+(-(alpha|beta|rc)\.\d+)?`)
 
 // releaseToRun returns the release that --etcd-version names, or "" without the flag.
 func (h *hostFlags) releaseToRun() (string, error) {
@@ -43,34 +35,7 @@ func (h *hostFlags) releaseToRun() (string, error) {
 		return "", hint.Add(errors.New("--etcd-version nodes requires a cluster directory, but this command has none"),
 			"pass a version number, such as --etcd-version 3.5.21")
 	}
-	return releaseOfNodes(h.Cluster, h.cache)
-}
-
-// namesEtcdRelease reports whether --etcd-version nodes works for a cluster.
-func namesEtcdRelease(cluster string, cache *drill.InputCache) bool {
-	_, err := releaseOfNodes(cluster, cache)
-	return err == nil
-}
-
-// releaseOfNodes returns the etcd release that is specified in a cluster directory.
-func releaseOfNodes(cluster string, cache *drill.InputCache) (string, error) {
-	version, settings, err := drill.Options{Cluster: cluster}.WithCache(cache).NodesEtcdVersion()
-	if err != nil {
-		return "", err
-	}
-	release := download.Etcd{Version: releaseOfEtcd.FindString(version)}
-	switch {
-	case version == "":
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s does not specify an etcd version", cluster),
-			"set the version in cluster.yaml, as in `etcd-version: 3.5.21`, or pass it to --etcd-version")
-	case !release.IsRelease():
-		return "", hint.Add(fmt.Errorf("--etcd-version is nodes, but the cluster %s specifies etcd %s, which is not a supported release "+
-			"(3.4.1 or later)", cluster, version),
-			"set the full version in cluster.yaml, as in `etcd-version: 3.5.21`")
-	case harness.MinorOf(version) == harness.MinorOf(embedded.Version) && planfile.HasExampleEtcd(settings, version):
-		return embedded.Version, nil // the example needs no download after an upgrade either
-	}
-	return release.Version, nil
+	return planfile.ReleaseOfNodes(h.Cluster, h.cache)
 }
 
 // ignoresEtcdVersion reports whether `etcd-version: nodes` from the configuration file must be ignored, because --cluster is

@@ -55,7 +55,7 @@ func (a *app) expand(ctx context.Context, requests []request, e expansion) ([]ba
 			err = a.checkRequiredArePossible(ctx, r.options, jobs[0])
 		}
 		if err != nil {
-			return nil, withPlanLocation(r.disaster, err)
+			return nil, planfile.WithPlace(r.disaster, err)
 		}
 		for _, j := range jobs {
 			j.Request = i

@@ -21,7 +21,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -92,7 +92,7 @@ func (a *app) jobsOfPlan(c *cobra.Command, o *gameDayOptions, sc harness.Scenari
 		}
 		documented = j
 		if err := useAsReference(game, len(game.Runbooks)-1); err != nil {
-			return team, documented, withPlanLocation(&d, option.Refuse(err, "runbook"))
+			return team, documented, planfile.WithPlace(&d, option.Refuse(err, "runbook"))
 		}
 	}
 	return team, documented, nil
@@ -128,7 +128,7 @@ func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scen
 	settings := o.plan.Top
 	if d.Name != "" {
 		settings = maps.Clone(d.Settings)
-		if o.surprise && handlesAnyVictim(*o.plan, d) {
+		if o.surprise && o.plan.HandlesAnyVictim(d) {
 			settings["victim"] = o.plan.Top["victim"]
 		}
 	}
@@ -143,15 +143,6 @@ func (a *app) applyDisaster(c *cobra.Command, o *gameDayOptions, sc harness.Scen
 		o.drawVictims(sc)
 	}
 	return o.validateLimits()
-}
-
-// handlesAnyVictim reports whether a disaster's own victim is only one example: the plan has `victim: each` at the top, and passes
-// the affected host to the runbook. Several victims are a larger disaster than `each` would choose.
-func handlesAnyVictim(plan planfile.Plan, d planfile.Disaster) bool {
-	args := strings.Join(d.Settings["arg"].Values, " ")
-	passesHost := strings.Contains(args, victimPlaceholder) || strings.Contains(args, survivorPlaceholder)
-	victims := hostList(strings.Join(d.Settings["victim"].Values, ","))
-	return plan.Top.Value("victim") == eachVictim && passesHost && len(victims) == 1 && victims[0] != allVictims
 }
 
 // runbookJob returns the drill of a disaster's runbook, with the hosts and the traffic of the shared options.
@@ -182,7 +173,7 @@ func (a *app) runbookJobs(d planfile.Disaster, shared drill.Options, victims []s
 		return nil, err
 	}
 	jobs, err := a.victimJobs(o, sc)
-	return jobs, withPlanLocation(&d, err)
+	return jobs, planfile.WithPlace(&d, err)
 }
 
 // Limits on how much of a runbook the facilitator's web page shows.
@@ -205,7 +196,7 @@ func facilitatorSteps(own drill.TeamRunbook) ([]string, error) {
 
 	var command strings.Builder
 	command.WriteString(filepath.Base(own.Path))
-	for _, arg := range bastion.Masked(own.Options.Args) {
+	for _, arg := range password.MaskArgs(own.Options.Args) {
 		command.WriteString(" " + words.Quote(arg))
 	}
 	steps := []string{fmt.Sprintf("%s (on %s)", command.String(), cmp.Or(own.Options.On, "the workstation"))}
@@ -214,7 +205,7 @@ func facilitatorSteps(own drill.TeamRunbook) ([]string, error) {
 	}
 
 	lines := strings.FieldsFunc(string(text), func(c rune) bool { return c == '\n' || c == '\r' })
-	steps = append(steps, bastion.Masked(lines[:min(len(lines), maxSteps)])...)
+	steps = append(steps, password.MaskArgs(lines[:min(len(lines), maxSteps)])...)
 	if len(lines) > maxSteps || len(text) == maxStepBytes {
 		steps = append(steps, "the remaining steps are in "+own.Path)
 	}

@@ -1,17 +1,15 @@
 package cli
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // useStarter uses the generated starter runbook for a disaster that has no runbook, if the cluster supports one. The runbook is
@@ -20,7 +18,7 @@ import (
 func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) {
 	hasStarter := documented.Options.Cluster != "" && slices.Contains(starter.Disasters, documented.Scenario.Name)
 	replacement := drill.ReplacementOf(documented.Scenario, documented.Options)
-	isPlanned := slices.Contains(plannedReplacements[documented.Scenario.Name], replacement)
+	isPlanned := slices.Contains(generate.PlannedReplacements[documented.Scenario.Name], replacement)
 	suitsStarter := isPlanned || replacement == "" || replacement == harness.ReplacementPrepared
 	if !hasStarter || !suitsStarter || !lacksRecovery(*documented) {
 		return func() {}
@@ -38,7 +36,7 @@ func (a *app) useStarter(team batch.Job, documented *batch.Job) (remove func()) 
 
 // adoptStarter writes the starter runbook into dir and, if the runbook passes validation, updates both jobs to use it.
 func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) error {
-	runbook, err := starter.For(documented.Options, documented.Scenario.Name)
+	runbook, err := generate.Starter(documented.Options, documented.Scenario.Name)
 	if err != nil {
 		return err
 	}
@@ -51,7 +49,7 @@ func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) er
 	if err != nil {
 		return err
 	}
-	job, err := a.runbookJob(starterDisaster(documented.Scenario.Name, path, runbook), documented.Options, victims)
+	job, err := a.runbookJob(generate.StarterDisaster(documented.Scenario.Name, path, runbook), documented.Options, victims)
 	if err != nil {
 		return err
 	}
@@ -67,19 +65,6 @@ func (a *app) adoptStarter(dir string, team batch.Job, documented *batch.Job) er
 	*documented = job
 	team.Options.GameDay.Book = steps
 	return nil
-}
-
-// starterDisaster returns the entry that a plan would have for a starter runbook.
-func starterDisaster(name, path string, runbook starter.Runbook) planfile.Disaster {
-	settings := planfile.Settings{
-		"runbook":     {Values: []string{path}},
-		"arg":         {Values: runbook.Args},
-		"input":       {Values: runbook.Input},
-		"env":         {Values: runbook.Env},
-		"expect-loss": {Values: strings.Fields(runbook.ExpectLoss)},
-	}
-	maps.DeleteFunc(settings, func(_ string, s planfile.Setting) bool { return len(s.Values) == 0 })
-	return planfile.Disaster{Name: name, Place: "the starter runbook", Settings: settings}
 }
 
 // victimsOf returns the hosts that a job's disaster affects: the explicit victims, or else the disaster's default victims.

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/container"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/pods"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -27,7 +27,7 @@ type hostFlags struct {
 	etcdVersion  string         // the raw flag value; validate resolves it into Etcd.Version
 	flags        *pflag.FlagSet // all flags of the command
 	cluster, pod *pflag.FlagSet // flags for --runtime kubernetes; pod is a superset of cluster
-	cache        *drill.InputCache
+	cache        *memo.Cache
 }
 
 // releasedVersion matches the versions for which there is an image.

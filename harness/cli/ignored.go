@@ -3,12 +3,10 @@ package cli
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/repository"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -26,18 +24,4 @@ func (a *app) warnOfIgnored(ctx context.Context, files ...string) {
 	}
 	a.console.Say("warning: Git ignores %s that a clone needs; look for secrets first, and then run:\n  git add --force -- %s",
 		words.Count(len(ignored), "file"), harness.Printable(strings.Join(ignored, " ")))
-}
-
-// filesOfCluster returns the paths of the files that firedrill reads in a cluster's directory. The cache may be nil.
-func filesOfCluster(cluster string, cache *drill.InputCache) []string {
-	const recordOfImport = ".imported.json"                                                // it has no checksum
-	_, sums, _ := drill.ClusterChecksums(drill.Options{Cluster: cluster}.WithCache(cache)) // a drill reports an unreadable directory
-	return pathsIn(cluster, append(sums.Names(), recordOfImport))
-}
-
-func pathsIn(dir string, names []string) (paths []string) {
-	for _, name := range names {
-		paths = append(paths, filepath.Join(dir, name))
-	}
-	return paths
 }

@@ -12,9 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -94,7 +96,7 @@ func (a *app) initPlan(ctx context.Context, o initOptions) error {
 }
 
 func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOptions) error {
-	draft, _, err := a.draftPlan(planfile.ExampleCluster)
+	draft, _, err := a.generator().Draft(planfile.ExampleCluster)
 	if err != nil {
 		return err
 	}
@@ -104,7 +106,7 @@ func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOp
 	}
 
 	a.listWritten(dir, written)
-	a.warnOfIgnored(ctx, slices.Concat(pathsIn(o.dir, written), filesOfCluster(filepath.Join(o.dir, planfile.ClusterDir), nil))...)
+	a.warnOfIgnored(ctx, slices.Concat(generate.PathsIn(o.dir, written), generate.FilesOfCluster(filepath.Join(o.dir, planfile.ClusterDir), nil))...)
 	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it",
 		"  firedrill test data-lost   # destroys etcd's data in containers, and tests the restore script")
 	return nil
@@ -119,11 +121,11 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 	if err := dir.CheckWorkflow("./" + planfile.ClusterDir); err != nil {
 		return err
 	}
-	if err := a.checkRunbooksAbsent(dir); err != nil {
+	if err := a.generator().CheckRunbooksAbsent(dir); err != nil {
 		return err
 	}
 
-	err := a.importCluster(ctx, drill.ImportOptions{Hosts: o.hosts, SSHArgs: o.sshArgs, Dir: o.cluster, RequireAllMembers: true})
+	err := a.importCluster(ctx, clusterimport.Options{Hosts: o.hosts, SSHArgs: o.sshArgs, Dir: o.cluster, RequireAllMembers: true})
 	if err != nil && !exists(o.cluster) {
 		return hint.Add(err, "for more options, such as --unit, run `firedrill cluster import HOST... --dir %s`, and then `%s`", words.Quote(o.cluster), resume)
 	}
@@ -137,23 +139,23 @@ func (a *app) initFromNodes(ctx context.Context, dir *planfile.Directory, o init
 }
 
 func (a *app) initFromCluster(ctx context.Context, dir *planfile.Directory, o initOptions) error {
-	job, err := a.supplyBackupJob(dir, o.cluster)
+	job, err := a.generator().SupplyBackupJob(dir, o.cluster)
 	if err != nil {
 		return err
 	}
-	return job.mentionIn(a.writePlanOfCluster(ctx, dir, o, job), o.cluster)
+	return job.MentionIn(a.writePlanOfCluster(ctx, dir, o, job), o.cluster)
 }
 
-func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o initOptions, job suppliedJob) error {
-	draft, warnings, err := a.draftForCluster(dir, o.cluster)
+func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o initOptions, job generate.SuppliedJob) error {
+	draft, warnings, err := a.generator().DraftInto(dir, o.cluster)
 	if err != nil {
 		return err
 	}
-	if job.warning != "" {
-		warnings = append(warnings, job.warning)
+	if job.Warning != "" {
+		warnings = append(warnings, job.Warning)
 	}
 	isImported := len(o.hosts) > 0 // the import has listed these lines
-	if warning := secretsWarning(o.cluster, a.cache); warning != "" && !isImported {
+	if warning := generate.SecretsWarning(o.cluster, a.cache); warning != "" && !isImported {
 		warnings = append(warnings, warning)
 	}
 
@@ -162,11 +164,11 @@ func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o
 		return err
 	}
 
-	a.listWritten(dir, append(written, job.files...))
+	a.listWritten(dir, append(written, job.Files...))
 	for _, warning := range warnings {
 		a.console.WarnOnce(warning)
 	}
-	a.warnOfIgnored(ctx, slices.Concat(pathsIn(o.dir, written), filesOfCluster(o.cluster, a.cache))...)
+	a.warnOfIgnored(ctx, slices.Concat(generate.PathsIn(o.dir, written), generate.FilesOfCluster(o.cluster, a.cache))...)
 	var uncovered []string
 	for _, omitted := range draft.Omitted {
 		uncovered = append(uncovered, omitted.Disaster)
@@ -176,13 +178,13 @@ func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o
 	}
 
 	if draft.StarterJob != nil {
-		a.console.Say("%s", howToInstall(draft, job))
+		a.console.Say("%s", generate.HowToInstall(draft, job))
 		if note := draft.StarterJob.UnsavedKeys; note != "" {
 			a.console.Say("%s", note)
 		}
 	}
 
-	hasRealServers := !slices.Contains(builtInClusters, o.cluster)
+	hasRealServers := !slices.Contains(layout.Builtins, o.cluster)
 	if hasRealServers && len(draft.Runbooks) > 0 {
 		a.recommendCheck(filepath.Join(o.dir, draft.Runbooks[0].Path()))
 	}
@@ -193,24 +195,6 @@ func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o
 	}
 	a.sayNext(o.dir, advice, testPlanCommand)
 	return nil
-}
-
-// draftForCluster returns the whole plan for a cluster, to be written into a directory.
-func (a *app) draftForCluster(dir *planfile.Directory, cluster string) (draft planfile.Draft, warnings []string, err error) {
-	if draft, warnings, err = a.draftPlan(cluster); err != nil {
-		return draft, nil, err
-	}
-	refusals, err := a.omitRefused(&draft)
-	if err != nil {
-		return draft, nil, err
-	}
-	if !slices.Contains(builtInClusters, cluster) {
-		if draft.Cluster, err = dir.PathToCluster(cluster); err != nil {
-			return draft, nil, err
-		}
-	}
-	err = a.describeBackups(&draft, cluster)
-	return draft, append(warnings, refusals...), err
 }
 
 // recommendCheck prints the command with which a starter runbook checks the user's servers.

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestInitSuppliesABackupJob(t *testing.T) {
@@ -151,7 +151,7 @@ func TestFailedInitMentionsTheAddedJob(t *testing.T) {
 
 func checksumOfCluster(t *testing.T, dir string) string {
 	t.Helper()
-	sum, err := drill.ClusterChecksum(dir)
+	sum, _, err := layout.Checksums(nil, dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
@@ -50,32 +48,9 @@ func (r *ownRunbook) realHostFlags(f *pflag.FlagSet) {
 	f.BoolVar(&r.run.FollowText, "follow-text", false, "follow comments and sentences in a Markdown runbook that name a host or say to wait")
 }
 
-// assignment matches a value of --set. In its name, \= stands for an equals sign.
-var assignment = lazyregexp.New(`^(?s)((?:\\=|[^=])+)=(.*)$`)
-
 // options returns the values of realHostFlags.
 func (r *ownRunbook) options() (drill.RunbookOptions, error) {
-	o := r.run
-	if len(r.sections) > 0 {
-		o.Section = r.sections[0]
-		o.MoreSections = r.sections[1:]
-	}
-	for _, pair := range r.set {
-		parts := assignment.FindStringSubmatch(pair)
-		if parts == nil {
-			return o, option.Refuse(hint.Add(fmt.Errorf("--set %q is not NAME=VALUE", pair), "--set BAD-SERVER=m3 fills in <BAD-SERVER>"), "set")
-		}
-		name := strings.ReplaceAll(parts[1], `\=`, "=")
-		value := parts[2]
-		if _, twice := o.Set[name]; twice {
-			return o, option.Refuse(hint.Add(fmt.Errorf("--set has two values for %q", name), "pass only one value"), "set")
-		}
-		if o.Set == nil {
-			o.Set = map[string]string{}
-		}
-		o.Set[name] = value
-	}
-	return o, nil
+	return option.CompleteRunbook(r.run, r.set, r.sections)
 }
 
 // expectations adds the --expect-* flags, which override the scenario's required checks for a recovery that differs from the

@@ -13,7 +13,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -69,7 +72,15 @@ func (a *app) parsePlan(file string) (planfile.Plan, error) {
 }
 
 func (a *app) planReader(file string) planfile.Reader {
-	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: builtInClusters, ValidateHazard: validateHazard}
+	return planfile.Reader{Path: file, Disasters: names(a.disasters), Clusters: layout.Builtins, ValidateHazard: validateHazard}
+}
+
+func (a *app) salting() inputs.Salting {
+	return inputs.Salting{PrivateFile: a.saltFile, Warn: a.console.WarnOnce}
+}
+
+func (a *app) generator() generate.Generator {
+	return generate.Generator{Cache: a.cache, Scenario: a.named, Jobs: a.runbookJobs, Validate: a.validate}
 }
 
 // applyPlan sets the flags of a command from the keys of a plan. The plan overrides the configuration file, but not the
@@ -113,4 +124,9 @@ func withFlags(ofPlan planfile.Settings, flags, wanted *pflag.FlagSet) planfile.
 		settings[f.Name] = setting
 	})
 	return settings
+}
+
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

@@ -9,9 +9,11 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -53,7 +55,7 @@ func (a *app) readPolicy(ctx context.Context, o *policyOptions, stored *policy.R
 // nameVictims replaces `victim: each` with the hosts of the first choice of victims, which is the only choice that a sweep
 // measures. It keeps "each" if there are several cluster sizes, because the first choice depends on the size.
 func (a *app) nameVictims(o *policyOptions, s *policy.Sweep) error {
-	if !slices.Equal(s.Runbook.Victim, policy.Words{eachVictim}) || len(s.Members) != 1 {
+	if !slices.Equal(s.Runbook.Victim, policy.Words{option.EachVictim}) || len(s.Members) != 1 {
 		return nil
 	}
 	sc, err := a.named(cmp.Or(s.Runbook.Disaster, "data-lost"))
@@ -112,12 +114,15 @@ func readOwnData(ctx context.Context, s *policy.Sweep, stored *policy.Result) (*
 
 // completePolicy chooses the number of members, the size, the interval and the time scale, unless the user has set them.
 func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Plan) error {
-	cluster, err := drill.ReadCluster(drill.Options{Cluster: o.hosts.Cluster, EtcdArgs: o.hosts.etcdArgs}.WithCache(a.cache))
+	cluster, err := drill.ReadCluster(drill.Options{Cluster: o.hosts.Cluster, EtcdArgs: o.hosts.etcdArgs, Cache: a.cache})
 	if err != nil {
 		return err
 	}
+	if cluster == nil {
+		cluster = new(layout.Cluster) // it has no members, size or job
+	}
 	if p.Sweep.Members == nil {
-		p.Sweep.Members = []int{cmp.Or(cluster.Members, policy.Defaults().Sweep.Members[0])}
+		p.Sweep.Members = []int{cmp.Or(len(cluster.Members), policy.Defaults().Sweep.Members[0])}
 	}
 	if p.Sweep.Sizes == nil {
 		p.Sweep.Sizes = a.defaultSizes(ctx, o, cluster)
@@ -138,7 +143,7 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 
 // defaultSizes returns the size of the cluster's database in production: the larger of the last rehearsal and the import. If that
 // is unknown, only a plan has a default.
-func (a *app) defaultSizes(ctx context.Context, o *policyOptions, cluster drill.ClusterFacts) []policy.Size {
+func (a *app) defaultSizes(ctx context.Context, o *policyOptions, cluster *layout.Cluster) []policy.Size {
 	if size := a.rehearsedSize(ctx, o.plan.teamPlan); size > policy.Size(cluster.DatabaseBytes) {
 		a.sayProgress("your database has %s, according to the last rehearsal; --sizes measures other sizes", size)
 		return []policy.Size{size}
@@ -176,7 +181,7 @@ func (a *app) rehearsedSize(ctx context.Context, planFile string) policy.Size {
 
 // applySchedule defaults the interval to the schedule of the cluster's backup job. If the user's interval differs from the
 // schedule, it only warns, because the drills can still measure the restore. The sweep's result evaluates the difference.
-func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill.ClusterFacts, plan *policy.Plan) error {
+func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster *layout.Cluster, plan *policy.Plan) error {
 	if plan.Sweep.Runbook.File == "" {
 		return nil
 	}
@@ -191,7 +196,7 @@ func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill
 			return a.newRuntime(ctx, &o.hosts)
 		}
 	}
-	schedule, err := cluster.Schedule(ctx, o.hosts.Images(), newRuntime)
+	schedule, err := drill.BackupSchedule(ctx, cluster, o.hosts.Images(), newRuntime)
 	if err != nil {
 		return err
 	}
@@ -200,7 +205,7 @@ func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill
 	}
 
 	scheduled := policy.Duration(schedule.RarestInterval)
-	job := harness.Printable(fmt.Sprintf("the backup job %s runs every %s (%s)", cluster.Job, scheduled.Words(), strings.Join(schedule.Lines, "; ")))
+	job := harness.Printable(fmt.Sprintf("the backup job %s runs every %s (%s)", cluster.Job.Name(), scheduled.Words(), strings.Join(schedule.Lines, "; ")))
 	switch {
 	case p.Interval == 0:
 		p.Interval = scheduled
@@ -212,7 +217,7 @@ func (a *app) applySchedule(ctx context.Context, o *policyOptions, cluster drill
 }
 
 // requireInterval returns an error if a cluster has no known schedule, and the policy has no interval either.
-func (o *policyOptions) requireInterval(cluster drill.ClusterFacts, p policy.Policy) error {
+func (o *policyOptions) requireInterval(cluster *layout.Cluster, p policy.Policy) error {
 	if p.Interval != 0 || o.hosts.Cluster == "" {
 		return nil
 	}
@@ -223,10 +228,10 @@ func (o *policyOptions) requireInterval(cluster drill.ClusterFacts, p policy.Pol
 
 	const unknown = "the interval of your backups is unknown"
 	switch {
-	case cluster.Job == "":
+	case cluster.Job == nil:
 		return hint.Add(fmt.Errorf("%s, because the cluster %s has no backup job", unknown, o.hosts.Cluster), "%s, or add a backup-job to cluster.yaml", advice)
-	case o.dryRun && strings.HasSuffix(cluster.Job, ".timer"):
+	case o.dryRun && cluster.Job.Timer != "":
 		advice += "; a dry run can read a systemd timer only after a drill has built the host image"
 	}
-	return hint.Add(fmt.Errorf("%s, because no schedule was found for the backup job %s", unknown, cluster.Job), "%s", advice)
+	return hint.Add(fmt.Errorf("%s, because no schedule was found for the backup job %s", unknown, cluster.Job.Name()), "%s", advice)
 }

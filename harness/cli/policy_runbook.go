@@ -12,8 +12,10 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -31,7 +33,7 @@ func flagOfRun(run *pflag.FlagSet, o option.Option) *planFlag {
 func resolvePaths(s *policy.Sweep, dir string) {
 	r := &s.Runbook
 	paths := []*string{&s.PreloadFrom, &r.File, &r.ProjectRoot}
-	if !slices.Contains(builtInClusters, r.Cluster) {
+	if !slices.Contains(layout.Builtins, r.Cluster) {
 		paths = append(paths, &r.Cluster)
 	}
 	for i := range r.Exclude {
@@ -86,7 +88,7 @@ func (o *policyOptions) valuesForDrill(shared option.Option, one policy.Plan) []
 		if shared.Is(option.NotRerun) {
 			return nil
 		}
-		return effectiveValues(o.hosts.flags.Lookup(shared.Name))
+		return config.EffectiveValues(o.hosts.flags.Lookup(shared.Name))
 	}
 
 	if list := wordsOf(&one.Sweep.Runbook, shared.Policy); list != nil {

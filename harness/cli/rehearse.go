@@ -20,9 +20,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
@@ -37,7 +39,7 @@ type rehearseOptions struct {
 	options     rehearse.Options
 	release     download.Release // the Kubernetes release to download
 	plan        string
-	planInputs  *plannedRehearsal // nil: the rehearsal belongs to no plan
+	planInputs  *inputs.Rehearsal // nil: the rehearsal belongs to no plan
 	user        string
 	pick        string // newest or random
 	maxUnpacked string
@@ -164,7 +166,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
 	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt an age-encrypted backup with the keys in this `file` (default: ~/"+ageIdentityName+")")
 	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
-	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(snapshot.DefaultMaxBytes).String(), "reject a backup that extracts to more than this `size`")
+	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(dbsize.DefaultMaxUnpacked).String(), "reject a backup that extracts to more than this `size`")
 	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
 	f.StringVar(&o.user, "user", "", "log in as this `user` if the snapshot has authentication, given as NAME or NAME:PASSWORD. The password may also be in "+
 		passwordVariable+"; without one, a certificate is used (default: root)")
@@ -290,11 +292,11 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	}
 
 	storeReport := func(reports.Rehearsal) {} // without a plan, only the files that the user names are written
-	var inputs *reports.PlanInputs
+	var used *reports.PlanInputs
 	if planned := o.planInputs; planned != nil {
-		salt := a.salterFor(ctx, planned.run.plan, planned.run.sourcesOfKeys())
-		inputs = new(salt.inputs(planned.PlanInputs))
-		if storeReport, err = a.beginStoredRehearsal(inputs.Subject); err != nil {
+		salt := a.salting().For(ctx, planned.Run.Plan, planned.Run.SourcesOfKeys())
+		used = new(salt.Inputs(planned.PlanInputs))
+		if storeReport, err = a.beginStoredRehearsal(used.Subject); err != nil {
 			return err
 		}
 	}
@@ -307,7 +309,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 
 	outcome.report, outcome.err = a.prepareAndRehearse(ctx, o)
 	outcome.took = time.Since(outcome.began)
-	outcome.report.PlanInputs = inputs
+	outcome.report.PlanInputs = used
 	if outcome.err != nil {
 		return errors.Join(outcome.err, o.files.Write(outcome))
 	}

@@ -3,21 +3,19 @@ package cli
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // chooseBackups sets the location of the backups from the argument, or from the plan together with its other options.
@@ -45,18 +43,18 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 
 	o.planInputs = o.inputsForBackupsOf(c, plan)
 	if o.planInputs == nil {
-		o.planInputs = rehearsalInputs(plan, c.Flags(), o.options.Snapshot)
+		o.planInputs = inputs.OfRehearsal(plan, c.Flags(), o.options.Snapshot)
 	}
 	return nil
 }
 
 // inputsForBackupsOf returns nil unless the rehearsal is of a plan's backups, or of the newest file in their directory.
-func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Plan) *plannedRehearsal {
+func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Plan) *inputs.Rehearsal {
 	backups := plan.Top[planfile.Backups]
 	location := plan.Top.Value(planfile.Backups)
 	given := o.options.Snapshot
 	if backups.Names(given) {
-		return rehearsalInputs(plan, c.Flags(), location)
+		return inputs.OfRehearsal(plan, c.Flags(), location)
 	}
 	if !backups.Names(filepath.Dir(given)) {
 		return nil
@@ -70,38 +68,17 @@ func (o *rehearseOptions) inputsForBackupsOf(c *cobra.Command, plan planfile.Pla
 		return nil
 	}
 
-	inputs := rehearsalInputs(plan, c.Flags(), location)
+	used := inputs.OfRehearsal(plan, c.Flags(), location)
 	if newest.Deltas > 0 || len(newest.OtherClusters) > 0 || newest.CopyOf != "" || len(newest.Unidentified) > 0 {
 		// A rehearsal of the directory checks these other files too. With other inputs, this one counts only if it fails.
-		inputs.Checksums[planfile.Backups] = checksumOf([]string{newest.Object})
+		used.Checksums[planfile.Backups] = inputs.ChecksumOf([]string{newest.Object})
 	}
-	return inputs
-}
-
-// plannedRehearsal has the inputs of a plan's rehearsal, with plain checksums.
-type plannedRehearsal struct {
-	reports.PlanInputs
-	run planRun
-}
-
-// rehearsalInputs returns what status compares for a rehearsal of a location.
-func rehearsalInputs(plan planfile.Plan, flags *pflag.FlagSet, location string) *plannedRehearsal {
-	run := planRun{option.Rehearse, plan, rehearsalSettings(plan), flags}
-	return &plannedRehearsal{run: run,
-		Subject:   snapshot.Redacted(plan.Relative(plan.Top[planfile.Backups], location)),
-		Directory: fromWorkingDir(filepath.Dir(plan.Path)),
-		Checksums: run.checksumsOfKeys()}
-}
-
-func fromWorkingDir(path string) string {
-	dir, _ := os.Getwd()
-	relative, _ := filepath.Rel(dir, path) // empty if the path is relative already
-	return cmp.Or(relative, filepath.Clean(path))
+	return used
 }
 
 // applyRehearsalPlan sets the options of a rehearsal that no flag has set.
 func (a *app) applyRehearsalPlan(c *cobra.Command, o *rehearseOptions, plan planfile.Plan) error {
-	if err := a.applyPlan(c, rehearsalSettings(plan)); err != nil {
+	if err := a.applyPlan(c, plan.RehearsalSettings()); err != nil {
 		return err
 	}
 
@@ -115,37 +92,18 @@ func (a *app) applyRehearsalPlan(c *cobra.Command, o *rehearseOptions, plan plan
 	return o.imitateCluster(a.cache, plan.Top.Value("cluster"))
 }
 
-// rehearsalSettings converts the keys of a plan to flags of rehearse. As in `firedrill policy`, the RTO comes from the disaster
-// whose runbook restores a backup.
-func rehearsalSettings(plan planfile.Plan) planfile.Settings {
-	shared := plan.Top
-	if d, found := plan.Restore(); found {
-		shared = d.Settings
-	}
-
-	settings := shared.For(option.Rehearse)
-	for objective, flag := range map[string]string{"rto": "max-restore-time", "rpo": "max-age"} {
-		if setting, isSet := shared[objective]; isSet {
-			settings[flag] = setting
-		}
-	}
-	maps.Copy(settings, plan.Rehearse)
-	delete(settings, planfile.MaxResultAge) // only status reads it
-	return settings
-}
-
 // imitateCluster takes the number of members and the etcd version from a plan's cluster. The rehearsal itself does not run in
 // system containers.
-func (o *rehearseOptions) imitateCluster(cache *drill.InputCache, cluster string) error {
+func (o *rehearseOptions) imitateCluster(cache *memo.Cache, cluster string) error {
 	if cluster == "" {
 		return nil
 	}
 	if !config.Given(o.hosts.flags.Lookup("members")) {
-		facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache))
+		nodes, err := drill.ReadCluster(drill.Options{Cluster: cluster, Cache: cache})
 		if err != nil {
 			return err
 		}
-		o.options.Members = facts.Members
+		o.options.Members = len(nodes.Members)
 	}
 
 	nodes := o.hosts

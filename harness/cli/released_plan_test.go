@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
@@ -75,7 +76,7 @@ func TestOnlyTheExamplesEtcdStandsForTheBuiltInOne(t *testing.T) {
 
 	expectEditToCount := func(p *planApp, version string) {
 		p.editFile("cluster/cluster.yaml", "etcd-version: "+version, "etcd-version: 3.7.0")
-		release, err := releaseOfNodes("./cluster", nil)
+		release, err := planfile.ReleaseOfNodes("./cluster", nil)
 		p.same("the release after an edit", []any{release, err}, "[3.7.0 <nil>]")
 	}
 	expectEditToCount(p, "3.7.3")

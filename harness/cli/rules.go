@@ -16,7 +16,7 @@ func (a *app) checkRules(h *hostFlags) error { return option.Check(h.command, a.
 func (a *app) optionsInUse(h *hostFlags) option.Values {
 	values := option.Values{}
 	h.flags.VisitAll(func(f *pflag.Flag) {
-		if texts := effectiveValues(f); len(texts) > 0 {
+		if texts := config.EffectiveValues(f); len(texts) > 0 {
 			values[f.Name] = option.Value{Words: hostList(strings.Join(texts, ",")), Source: a.sourceOf(f)}
 		}
 	})
@@ -25,21 +25,6 @@ func (a *app) optionsInUse(h *hostFlags) option.Values {
 		delete(values, "etcd-mirror")
 	}
 	return values
-}
-
-// effectiveValues returns the values of a flag. It returns none for a flag that is unset, empty or switched off.
-func effectiveValues(f *pflag.Flag) []string {
-	if list, isList := f.Value.(pflag.SliceValue); isList {
-		return list.GetSlice()
-	}
-	text := f.Value.String()
-	unset := !f.Changed && text == f.DefValue // a resumed sweep sets flag values without setting Changed
-	off := f.Value.Type() == "bool" && text == "false"
-	neutral := text == "" || text == option.Named(f.Name).Neutral
-	if unset || off || neutral {
-		return nil
-	}
-	return []string{text}
 }
 
 func (a *app) sourceOf(f *pflag.Flag) option.Source {

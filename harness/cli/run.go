@@ -86,8 +86,8 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.all, "all", false, "run every scenario")
 	f.StringArrayVar(&o.labels, "label", nil, "run the scenarios that have this `label`; may be repeated, to add more")
 	usage.Complete(c, "label", labels(a.scenarios())...)
-	o.victimFlag(c, "; \""+eachVictim+"\" runs one drill per choice. "+
-		victimPlaceholder+" and "+survivorPlaceholder+" in runbook flags expand to host names", eachVictim)
+	o.victimFlag(c, "; \""+option.EachVictim+"\" runs one drill per choice. "+
+		option.VictimPlaceholder+" and "+option.SurvivorPlaceholder+" in runbook flags expand to host names", option.EachVictim)
 	o.replacementFlag(c, "may be repeated, for one drill each")
 	f.Int64Var(&o.drill.Seed, "seed", 0, "use seed `n`, to repeat an earlier drill; the timing may differ (default: random)")
 	f.IntVar(&o.repeat, "repeat", 1, "run each scenario `n` times, each time with the next seed")

@@ -13,9 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/outline"
@@ -87,11 +89,11 @@ func (a *app) newStarterRunbook(ctx context.Context, disaster, cluster, file str
 		err := fmt.Errorf("a runbook for %s requires --cluster, because the script contains your host names and paths", disaster)
 		return hint.Add(err, "add --cluster DIR, with a directory from `firedrill cluster import`; or try --cluster systemd")
 	}
-	draft, err := emptyDraft(cmp.Or(cluster, planfile.ExampleCluster), a.cache) // the other disasters are refused for any cluster
+	draft, err := a.generator().EmptyDraft(cmp.Or(cluster, planfile.ExampleCluster)) // the other disasters are refused for any cluster
 	if err != nil {
 		return err
 	}
-	runbook, err := a.starterFor(draft, disaster)
+	runbook, err := a.generator().RunbookFor(draft, disaster)
 	if err != nil {
 		return err
 	}
@@ -106,7 +108,7 @@ func (a *app) newStarterRunbook(ctx context.Context, disaster, cluster, file str
 		return nil
 	}
 	a.console.Say("wrote %s; read it, and test it:\n  %s", words.Quote(file), commandToTest(draft, runbook, file))
-	if !slices.Contains(builtInClusters, cluster) {
+	if !slices.Contains(layout.Builtins, cluster) {
 		a.recommendCheck(file)
 	}
 	return nil
@@ -128,7 +130,7 @@ func commandToTest(draft planfile.Draft, runbook planfile.Runbook, file string) 
 	if draft.Kubernetes {
 		line = append(line, "--kubernetes")
 	}
-	add("--victim", eachVictim)
+	add("--victim", option.EachVictim)
 	add("--runbook", file)
 	add("--arg", runbook.Args...)
 	add("--input", runbook.Input...)

@@ -5,15 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -51,9 +50,9 @@ func (a *app) updateRunbookCommand() *cobra.Command {
 }
 
 // update takes from the plan what the command line lacks.
-func (a *app) update(c *cobra.Command, planFile, cluster string, paths []string) (report updateReport, _ error) {
+func (a *app) update(c *cobra.Command, planFile, cluster string, paths []string) (report generate.Report, _ error) {
 	isWholePlan := cluster == "" && filepath.Base(planFile) == planfile.Name // the other files belong to the plan of this name
-	addsJob := isWholePlan && asksForBackupJob(planFile, paths)
+	addsJob := isWholePlan && generate.AsksForBackupJob(planFile, paths)
 	for _, path := range paths {
 		if !exists(path) && !addsJob {
 			return report, fmt.Errorf("there is no file or directory %s", words.Quote(path))
@@ -66,10 +65,14 @@ func (a *app) update(c *cobra.Command, planFile, cluster string, paths []string)
 		}
 		cluster = cmp.Or(cluster, plan.Top.Value("cluster"))
 		if isWholePlan && cluster != "" && (len(paths) == 0 || addsJob) {
-			return a.updatePlan(plan, addsJob)
+			schema, err := a.planSchema()
+			if err != nil {
+				return report, err
+			}
+			return a.generator().UpdatePlan(a.planReader(plan.Path), plan, schema, addsJob)
 		}
 		if len(paths) == 0 {
-			paths = runbookFilesOf(plan)
+			paths = plan.RunbookFiles()
 		}
 	}
 	if cluster == "" || len(paths) == 0 {
@@ -77,78 +80,23 @@ func (a *app) update(c *cobra.Command, planFile, cluster string, paths []string)
 		return report, hint.Add(err, "run it next to a %s that has both, or name them: firedrill runbook update FILE --cluster DIR", planfile.Name)
 	}
 
-	set, err := starter.Load(drill.Options{Cluster: cluster})
+	set, err := generate.Starters(drill.Options{Cluster: cluster})
 	if err != nil {
 		return report, err
 	}
-	err = report.updateRunbooks(set, cluster, paths)
+	err = report.UpdateRunbooks(set, cluster, paths)
 	return report, err
 }
 
-func runbookFilesOf(plan planfile.Plan) (files []string) {
-	for _, d := range plan.Disasters {
-		if file := filepath.Clean(d.Settings.Value("runbook")); !slices.Contains(files, file) {
-			files = append(files, file)
-		}
-	}
-	return files
-}
-
-// updateReport says what an update has done, and what it leaves to the user.
-type updateReport struct {
-	starter.Outcome
-	notes  []string // on the files that were left alone
-	advice []string // paragraphs
-	files  []string // those for the repository; some may not exist
-}
-
-func (r *updateReport) add(outcome starter.Outcome) {
-	r.Changes = append(r.Changes, outcome.Changes...)
-	r.Kept = append(r.Kept, outcome.Kept...)
-	r.Warnings = append(r.Warnings, outcome.Warnings...)
-	r.Problems = append(r.Problems, outcome.Problems...)
-}
-
-func (r *updateReport) updateRunbooks(set starter.Set, cluster string, paths []string) error {
-	outcome, err := set.Update(paths)
-	r.add(outcome)
-	r.files = slices.Concat(r.files, paths, filesOfCluster(cluster, nil))
-	if err != nil {
-		return err
-	}
-
-	for _, dir := range paths {
-		if target, err := filepath.EvalSymlinks(dir); err == nil { // the library is next to the script itself
-			dir = target
-		}
-		if !isDirectory(dir) {
-			dir = filepath.Dir(dir)
-		}
-		r.files = append(r.files, pathsIn(dir, slices.Collect(maps.Keys(set.Files)))...)
-		if err := r.addGitFiles(planfile.ProtectRunbooks(dir)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (r *updateReport) addGitFiles(changed []string, err error) error {
-	for _, file := range changed {
-		r.Changes = append(r.Changes, "added rules for Git to "+fromWorkingDir(file))
-	}
-	r.files = append(r.files, changed...)
-	return err
-}
-
 // printUpdate prints the changes that were made before an error too.
-func (a *app) printUpdate(ctx context.Context, r updateReport, err error) error {
+func (a *app) printUpdate(ctx context.Context, r generate.Report, err error) error {
 	for _, change := range r.Changes {
 		a.console.Say("%s", change)
 	}
 	for _, file := range r.Kept {
 		a.console.Say("kept your edits of %s", file)
 	}
-	for _, note := range r.notes {
+	for _, note := range r.Notes {
 		a.console.Say("%s", note)
 	}
 	for _, warning := range slices.Concat(r.Warnings, r.Problems) {
@@ -157,11 +105,11 @@ func (a *app) printUpdate(ctx context.Context, r updateReport, err error) error 
 	if err != nil {
 		return err
 	}
-	a.warnOfIgnored(ctx, r.files...)
-	for _, paragraph := range r.advice {
+	a.warnOfIgnored(ctx, r.Files...)
+	for _, paragraph := range r.Advice {
 		a.console.Say("\n%s", paragraph)
 	}
-	if len(r.advice) > 0 {
+	if len(r.Advice) > 0 {
 		a.console.Say("")
 	}
 

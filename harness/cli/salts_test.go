@@ -202,10 +202,10 @@ func TestAClusterDiffCannotConfirmAPassword(t *testing.T) {
 	s, setPassword := newSecretApp(t, strongSalt, "cluster/all/etc/app.env")
 	setPassword("Winter24")
 	plan := s.nearbyPlan(planfile.Name)
-	stored := s.storedClusterChecksum(t.Context(), plan, "./cluster")
+	stored := s.salting().ClusterChecksum(t.Context(), plan, "./cluster")
 
 	s.changeMachine()
-	if got := s.storedClusterChecksum(t.Context(), plan, "./cluster"); got == stored {
+	if got := s.salting().ClusterChecksum(t.Context(), plan, "./cluster"); got == stored {
 		t.Errorf("got the checksum %s on both machines, want different ones", got)
 	}
 }

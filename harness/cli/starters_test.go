@@ -13,8 +13,9 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/debian"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 var allStarters = flag.Bool("all-starters", false, "drill every row of testdata/starters/matrix.txt")
@@ -80,11 +81,11 @@ func writeStarters(t testing.TB, o drill.Options) (dir string, runbooks map[stri
 	if err := os.CopyFS(dir, os.DirFS("testdata/starters")); err != nil {
 		t.Fatal(err)
 	}
-	files, err := starter.Files(o)
+	set, err := generate.Starters(o)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range files {
+	for name, text := range set.Files() {
 		file := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte(text), 0o755)); err != nil {
 			t.Fatal(err)
@@ -93,7 +94,7 @@ func writeStarters(t testing.TB, o drill.Options) (dir string, runbooks map[stri
 
 	runbooks = map[string]starter.Runbook{}
 	for _, disaster := range starter.Disasters {
-		r, err := starter.For(o, disaster)
+		r, err := generate.Starter(o, disaster)
 		if err != nil && !errors.Is(err, starter.ErrNoFit) {
 			t.Fatal(err)
 		}

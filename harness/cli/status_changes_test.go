@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -62,7 +63,7 @@ func TestStatusComparesARunbookBehindALink(t *testing.T) {
 
 func TestStatusKeepsStartersIndependent(t *testing.T) {
 	s := newStatusApp(t)
-	for _, cluster := range builtInClusters {
+	for _, cluster := range layout.Builtins {
 		s.call("init "+cluster+"-plan --cluster "+cluster, exitHeld)
 		for _, name := range []string{"facts.bash", "restore.sh"} {
 			file := cluster + "-plan/runbooks/" + name

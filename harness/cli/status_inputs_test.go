@@ -13,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
@@ -49,13 +50,13 @@ func TestEveryKeyOfAPlanIsCompared(t *testing.T) {
 		switch command {
 		case option.Policy:
 			c = s.forParsing().policyCommand()
-			settings = sweepSettings(plan, plan.Disasters[0])
+			settings = plan.SweepSettings(plan.Disasters[0])
 		case option.Rehearse:
 			c = s.forParsing().rehearseCommand(&rehearseOptions{})
-			settings = rehearsalSettings(plan)
+			settings = plan.RehearsalSettings()
 		}
 		s.must(s.applyPlan(c, settings))
-		return planRun{command, plan, settings, c.Flags()}.checksumsOfKeys()
+		return inputs.Run{Command: command, Plan: plan, Settings: settings, Flags: c.Flags()}.ChecksumsOfKeys()
 	}
 
 	for _, o := range option.All() {

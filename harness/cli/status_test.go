@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -115,7 +116,7 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	s := newStatusApp(t)
 	s.proveBackup()
 	s.call("test", exitHeld)
-	checksum, err := drill.ClusterChecksum("cluster")
+	checksum, _, err := layout.Checksums(nil, "cluster")
 	s.must(err)
 	saveDiff := func(verdict results.DiffVerdict) {
 		found := []results.DiffFinding{{Host: "m1", Text: "<b>\x1b[2J"}}

@@ -2,8 +2,6 @@ package cli
 
 import (
 	"context"
-	"crypto/sha256"
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +11,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -82,29 +79,6 @@ func TestStatusComparesTheValuesOfClusterYAML(t *testing.T) {
 	s.call("status", exitInconclusive, "data-lost: cluster/cluster.yaml")
 }
 
-func TestReleasedPassWithADocumentStillCounts(t *testing.T) {
-	s := newReadyApp(t)
-	s.must(os.RemoveAll(defaultRunsDir))
-	writeInput(t, "runbooks/contacts.md", "Call us.\n")
-	s.change = func(r *reports.Report) { // as 2a8ddb1 has stored it
-		var list string
-		for _, name := range []string{"contacts.md", "restore.conf"} {
-			content := fmt.Sprintf("false %x", sha256.Sum256([]byte(fileText(t, "runbooks/"+name))))
-			list += fmt.Sprintf("%q %s\n", name, content)
-			r.Batch.Files["runbooks/"+name] = shortChecksum(content)
-		}
-		r.Batch.Checksums[status.UsedFilesKey] = fmt.Sprintf("%x", sha256.Sum256([]byte(list)))
-	}
-	s.must(os.Chmod("runbooks/contacts.md", 0o600))
-	s.must(os.Chmod("runbooks/restore.conf", 0o600))
-	s.call("test", exitHeld)
-	s.call("rehearse", exitHeld)
-	s.call("status", exitHeld)
-
-	writeInput(t, "runbooks/restore.conf", "owner=nobody\n")
-	s.call("status --json", exitInconclusive, `"changed_files":["runbooks/restore.conf"]`)
-}
-
 func TestReadyWhereverTheCredentialsAre(t *testing.T) {
 	s := newReadyApp(t)
 	writeInput(t, "mine/token", "K10abc::server:secret\n")
@@ -120,22 +94,6 @@ func TestReadyWhereverTheCredentialsAre(t *testing.T) {
 	s.call("status", exitHeld)
 	s.edit("token-file: token", "token-file: ~/token")
 	s.call("status", exitHeld)
-}
-
-func TestReleasedRehearsalWithACredentialStillCounts(t *testing.T) {
-	s := newReadyApp(t)
-	writeInput(t, planfile.Name, smallPlan+"rehearse: {token-file: token}\n")
-	writeInput(t, "token", "K10abc::server:secret\n")
-	s.call("rehearse --report rehearsal.json", exitHeld)
-	s.call("test --report drill.json", exitHeld)
-
-	r, err := reports.DecodeRehearsal(strings.NewReader(fileText(t, "rehearsal.json")))
-	s.must(err)
-	r.PlanInputs.Checksums["token-file"] = checksumOf([]string{"token"}) // as 2a8ddb1 has stored it
-	var text strings.Builder
-	s.must(r.Encode(&text))
-	writeInput(t, "rehearsal.json", text.String())
-	s.call("status drill.json rehearsal.json", exitHeld)
 }
 
 func TestRehearsalFindsTheKeyWhereTheRunbookDoes(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestAPlanForAnOldEtcdIsNotProven(t *testing.T) {
@@ -34,7 +34,7 @@ func TestAClusterDiffCountsWhileNoRunbookIsWritten(t *testing.T) {
 	s := newStatusApp(t)
 	writeInput(t, "cluster/cluster.yaml", "etcd-version: 3.3.25\n")
 	writeInput(t, planfile.Name, "{cluster: ./cluster, disasters: {data-lost: {runbook: runbooks/unwritten.sh}}}")
-	checksum, err := drill.ClusterChecksum("cluster")
+	checksum, _, err := layout.Checksums(nil, "cluster")
 	s.must(err)
 	s.must(results.SaveDiff(defaultRunsDir, results.Diff{Time: time.Now(), Cluster: "cluster", Verdict: results.DiffUnchanged, Checksum: checksum}))
 	s.call("status", exitInconclusive, "no starter runbook fits", "passed 0m ago cluster diff")

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -15,10 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -184,7 +183,7 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 	a.assignRetention(c, plan, cmp.Or(o.run.drill.Out, defaultRunsDir), jobs)
 	for i, j := range jobs {
 		jobs[i].Options.Rerun = rerunOfTest(c.Flags(), j)
-		j.Options.Batch.RPO = rpoOf(plan).Milliseconds()
+		j.Options.Batch.RPO = plan.RPO().Milliseconds()
 		j.Options.Batch.WithoutRunbook = except(names(a.disasters), listed)
 	}
 
@@ -201,12 +200,12 @@ func except(all, these []string) []string {
 func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan, requests []request, jobs []batch.Job) error {
 	o := requests[0].options // all requests have the same host settings
 	o.files = test.run.files
-	o.planCluster = drillRun(plan, requests[0].entry, o.hosts.flags).subject()
+	o.planCluster = inputs.DrillRun(plan, requests[0].entry, o.hosts.flags).Subject()
 	var env []string
 	for _, r := range requests {
-		env = append(env, withOutsideValues(drillRun(plan, r.entry, r.options.hosts.flags).values("env"), r.entry.Settings)...)
+		env = append(env, inputs.WithOutsideValues(inputs.DrillRun(plan, r.entry, r.options.hosts.flags).Values("env"), r.entry.Settings)...)
 	}
-	digest := a.storedDigest(ctx, plan, env)
+	digest := a.salting().Digest(ctx, a.cache, plan, env)
 	for _, j := range jobs {
 		j.Options.Batch.Plan = digest
 	}
@@ -219,7 +218,7 @@ func (a *app) runPlan(ctx context.Context, test *testOptions, plan planfile.Plan
 	runner.Assumptions = &batch.Assumptions{}
 	runner.Prepare = func(j batch.Job) error { // for each drill, because a file may be edited while the others run
 		r := requests[j.Request]
-		return a.addInputs(ctx, j.Options.Batch, drillRun(plan, r.entry, r.options.hosts.flags))
+		return a.salting().Record(ctx, j.Options.Batch, inputs.DrillRun(plan, r.entry, r.options.hosts.flags))
 	}
 	outcomes := runner.Run(ctx, jobs...)
 	shown := outcomes
@@ -289,11 +288,4 @@ func (a *app) forecastPlan(ctx context.Context, o *testOptions, requests []reque
 		a.console.Print("proposed lines for " + harness.Printable(o.plan+":\n"+text))
 	}
 	return nil
-}
-
-// rpoOf returns the RPO of a plan, or 0.
-func rpoOf(plan planfile.Plan) time.Duration {
-	var rpo policy.Duration
-	_ = rpo.UnmarshalText([]byte(plan.Top.Value("rpo"))) // policy, rehearse and status reject an invalid value
-	return max(time.Duration(rpo), 0)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
@@ -41,14 +42,14 @@ func (a *app) requestOf(test *cobra.Command, d planfile.Disaster) (r request, er
 		return r, errNoCluster
 	}
 	if err := a.checkRunOptions(o); err != nil {
-		return r, withPlanLocation(&d, err)
+		return r, planfile.WithPlace(&d, err)
 	}
 	if err := o.checkRequiredRecoveries(r.complications); err != nil {
-		return r, withPlanLocation(&d, err)
+		return r, planfile.WithPlace(&d, err)
 	}
 
 	if _, err := o.replacementKinds(); err != nil {
-		return r, withPlanLocation(&d, err)
+		return r, planfile.WithPlace(&d, err)
 	}
 
 	r.scenario, err = a.named(d.Name)
@@ -64,7 +65,7 @@ func (a *app) requestOfEntry(test *cobra.Command, plan planfile.Plan, d planfile
 		return r, false, err
 	}
 	if r.options.variesVictims() && !plan.Entries(d.Name)[0].Is(d) { // the loss of every host has no other choice
-		r.options.victims = []string{allVictims}
+		r.options.victims = []string{option.AllVictims}
 	}
 	return r, !r.disaster.Settings["victim"].FromFlag || r.options.entryIn(plan, r.scenario).Is(d), nil
 }
@@ -85,18 +86,18 @@ func (a *app) countForPlan(ctx context.Context, o *runOptions, jobs []batch.Job)
 		return nil, nil
 	}
 	plan := a.nearbyPlan(planfile.Name)
-	run := drillRun(plan, o.entryIn(plan, jobs[0].Scenario), o.hosts.flags)
-	if !run.isOfPlan() || run.omitsPlannedKey() {
+	run := inputs.DrillRun(plan, o.entryIn(plan, jobs[0].Scenario), o.hosts.flags)
+	if !run.IsOfPlan() || run.OmitsPlannedKey() {
 		return nil, nil
 	}
-	o.planCluster = run.subject()
-	digest := a.storedDigest(ctx, plan, withOutsideValues(run.values("env"), run.settings))
+	o.planCluster = run.Subject()
+	digest := a.salting().Digest(ctx, a.cache, plan, inputs.WithOutsideValues(run.Values("env"), run.Settings))
 	prepare = func(j batch.Job) error {
 		if j.Options.Batch == nil {
 			return nil
 		}
 		j.Options.Batch.Plan = digest
-		return a.addInputs(ctx, j.Options.Batch, run)
+		return a.salting().Record(ctx, j.Options.Batch, run)
 	}
 	if jobs[0].Options.Batch != nil {
 		return prepare, nil

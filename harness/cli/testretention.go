@@ -52,7 +52,7 @@ func (a *app) retentionDrill(test *cobra.Command, plan planfile.Plan) string {
 		if err != nil || !isWanted || !exists(r.options.runbook.path) { // an error stops only a command that selects this disaster
 			continue
 		}
-		if cluster, err := drill.ReadCluster(r.options.drill); err != nil || cluster.Job == "" {
+		if cluster, err := drill.ReadCluster(r.options.drill); err != nil || cluster.Job == nil {
 			return "" // all disasters have the same cluster
 		}
 

@@ -15,28 +15,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// The values of --victim that name no host.
-const (
-	eachVictim = "each" // one drill for each choice
-	allVictims = "all"  // every host at once; see drill.Options.Victims
-)
-
-// The placeholders for the hosts of a disaster.
-const (
-	victimPlaceholder   = "{victim}"
-	survivorPlaceholder = "{survivor}"
-)
-
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5 or \""+allVictims+"\""+more+" (default: set by the disaster)")
-	usage.Complete(c, "victim", append(values, allVictims, "m1", "m2", "m3")...)
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5 or \""+option.AllVictims+"\""+more+" (default: set by the disaster)")
+	usage.Complete(c, "victim", append(values, option.AllVictims, "m1", "m2", "m3")...)
 }
 
 // victimNames returns the words of --victim.
 func (o *drillFlags) victimNames() []string { return hostList(strings.Join(o.victims, ",")) }
 
-func (o *drillFlags) variesVictims() bool { return slices.Contains(o.victimNames(), eachVictim) }
+func (o *drillFlags) variesVictims() bool { return slices.Contains(o.victimNames(), option.EachVictim) }
 
 // choosesAllHosts reports whether --victim selects the choice without a survivor, of a disaster that has others.
 func (o *drillFlags) choosesAllHosts(sc harness.Scenario) bool {
@@ -85,18 +73,18 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		return []aim{{drill: o.drill, runbook: o.runbook}}, nil
 	case o.victims == nil:
 	case len(names) == 0:
-		return nil, option.Refuse(hint.Add(errors.New("--victim contains no host name"), "pass %s, or a host such as m1", eachVictim), "victim")
+		return nil, option.Refuse(hint.Add(errors.New("--victim contains no host name"), "pass %s, or a host such as m1", option.EachVictim), "victim")
 	case !o.variesVictims():
 		options.Victims = names
 	case len(names) > 1:
-		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim %s cannot be combined with host names", eachVictim), "pass one or the other"), "victim")
+		return nil, option.Refuse(hint.Add(fmt.Errorf("--victim %s cannot be combined with host names", option.EachVictim), "pass one or the other"), "victim")
 	default:
 		options.EachVictim = true
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, options)
 	if o.victims == nil {
 		if !sc.NeedsRecovery {
-			return nil, hint.Add(fmt.Errorf("%s and %s have no value in the documented scenario %s", victimPlaceholder, survivorPlaceholder, sc.Name),
+			return nil, hint.Add(fmt.Errorf("%s and %s have no value in the documented scenario %s", option.VictimPlaceholder, option.SurvivorPlaceholder, sc.Name),
 				"write the names of the hosts")
 		}
 		if err != nil {
@@ -113,7 +101,7 @@ func (o *drillFlags) aimsByVictims(sc harness.Scenario) (aims []aim, err error) 
 		if err != nil {
 			return nil, option.Refuse(fmt.Errorf("%s: %w", sc.Name, err), "victim")
 		}
-		if slices.Contains(names, allVictims) && len(v.Hosts) == len(hostnames) {
+		if slices.Contains(names, option.AllVictims) && len(v.Hosts) == len(hostnames) {
 			options.Victims = names // the name of a single member would select its ordinary loss
 		}
 		if o.victims == nil {
@@ -150,5 +138,5 @@ func (r *ownRunbook) filledIn(v harness.Victims, victims []string, survivor stri
 func (r *ownRunbook) namesVictims() bool {
 	single := []string{r.run.On, r.run.Workdir, r.members, r.expect.Loss}
 	text := strings.Join(slices.Concat(r.run.Args, r.run.Input, r.run.Env, r.set, r.expect.Settings, single), " ")
-	return strings.Contains(text, victimPlaceholder) || strings.Contains(text, survivorPlaceholder)
+	return strings.Contains(text, option.VictimPlaceholder) || strings.Contains(text, option.SurvivorPlaceholder)
 }

@@ -13,16 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// withMatches returns the paths, and the files that match them as patterns.
-func withMatches(paths []string) []string {
-	all := slices.Clone(paths)
-	for _, pattern := range paths {
-		matches, _ := filepath.Glob(pattern) // an invalid pattern is treated as a literal path
-		all = append(all, matches...)
-	}
-	return all
-}
-
 // withoutOutagePages returns the excluded paths, except for the pages that firedrill generated next to a team's runbooks. A plan
 // excludes such a page so that an edit outdates no result. A user's own page may be excluded because it is confidential.
 func withoutOutagePages(excluded []string, runbooks []TeamRunbook) []string {

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// GameDay configures a drill in which a team performs the recovery (harness.ByTeam).
+// GameDay configures a drill in which a team performs the recovery (harness.ByTeam). Only `firedrill gameday` can run one.
 type GameDay struct {
 	Surprise bool // the team does not know the scenario
 	// QuietLeast and QuietMost bound the time between the opening of the game day and the fault. The seed determines the
@@ -25,12 +25,19 @@ type GameDay struct {
 	// Invited names the players who join from other machines. If there are any, the game day waits in a lobby until the
 	// facilitator starts it, and the facilitator's commands are refused on the hosts and on the workstation.
 	Invited []string
-	// Open is called when the team can join. It tells the players how to connect, and starts serving the dashboard. It must
-	// return promptly, and ctx covers only this call. An error ends the drill. The exercise remains valid after the drill.
-	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 	// Paper writes the after-action report into the run directory, before the dashboard shows the verdict. It returns the
 	// report's path, or "" if writing failed. If Paper is nil, no report is written.
 	Paper func(reports.Report) string
+
+	gameDayHost
+}
+
+// gameDayHost is the part of a GameDay that only the firedrill command sets. It is no part of the API, because it has an
+// internal type.
+type gameDayHost struct {
+	// Open is called when the team can join. It tells the players how to connect, and starts serving the dashboard. It must
+	// return promptly, and ctx covers only this call. An error ends the drill. The exercise remains valid after the drill.
+	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 }
 
 // TeamRunbook is a runbook that the team of a game day can read and run.

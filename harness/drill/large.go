@@ -12,12 +12,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/fault"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -28,7 +26,7 @@ func (d *drill) checkDatabaseFits(ctx context.Context, rt harness.Runtime) error
 	if !dbsize.IsLarge(size) {
 		return nil
 	}
-	if err := checkQuotaFits(d.plan.members(d.site.Cluster.Args), size); err != nil {
+	if err := layout.CheckQuota(d.plan.members(d.site.Cluster.Args), size); err != nil {
 		return err
 	}
 
@@ -76,17 +74,6 @@ func (p *plan) databaseCopies(o Options) int {
 func ruinsData(f harness.Fault) bool {
 	_, is := f.(fault.RuinData)
 	return is
-}
-
-// checkQuotaFits returns an error if a member would refuse all writes to a database of this size.
-func checkQuotaFits(members []layout.Member, size int64) error {
-	for _, m := range members {
-		if quota := quotaOf(m); quota > 0 && size >= quota {
-			err := fmt.Errorf("a database of %s fills etcd's quota of %s on %s", words.Bytes(size), words.Bytes(quota), m.Hostname)
-			return hint.Add(err, "raise %s in the cluster's files or with --etcd-arg, or use a smaller database", settings.QuotaFlag)
-		}
-	}
-	return nil
 }
 
 // showingProgress returns the work of a stage. With a large database, it also says regularly that the stage is still running.

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/workload"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -30,8 +31,6 @@ type Options struct {
 	PreloadFrom string        // location of a user's snapshot that the cluster starts from: see snapshot.Locate
 	Store       string        // where backups are kept, a directory or s3://bucket/prefix; "": the drill's own
 	S3Endpoint  string        // URL of the S3 server; "": Amazon's
-	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
-	PreloadInfo *dataset.Info
 	// ShowOutput stores and shows all text but the values of RunbookOptions.Env. Otherwise the words that may be a secret or
 	// the data of PreloadFrom are withheld.
 	ShowOutput bool
@@ -118,9 +117,19 @@ type Options struct {
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
+	commandOptions
 	engine       layout.Engine // see planWithImages
 	skipsRunbook bool          // see ValidateWithoutRunbook
-	cache        *InputCache   // see WithCache
+}
+
+// commandOptions are the Options that only the firedrill command sets. They are no part of the API, because their types are
+// internal.
+type commandOptions struct {
+	// Cache keeps the files of the cluster and the runbooks while drills are planned; it may be nil. Run ignores it, so a drill
+	// has the files as they are when it starts.
+	Cache *memo.Cache
+	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
+	PreloadInfo *dataset.Info
 }
 
 // RunbookOptions configures how a runbook is run in system containers.
@@ -148,6 +157,14 @@ type RunbookOptions struct {
 // Validate returns an error if the scenario cannot be run with these options. It starts nothing.
 func Validate(s harness.Scenario, o Options) error {
 	_, err := newPlan(s, o)
+	return err
+}
+
+// ValidateWithoutRunbook is like Validate, but does not read the runbook. So it is fast, and needs none of the runbook's
+// variables.
+func ValidateWithoutRunbook(s harness.Scenario, o Options) error {
+	o.skipsRunbook = true
+	_, err := newDraftPlan(s, o)
 	return err
 }
 
@@ -246,7 +263,7 @@ func (p *plan) load(o Options) (err error) {
 		return hint.ForOptions(err, "replacement")
 	}
 
-	o.NotCopied = withMatches(o.NotCopied)
+	o.NotCopied = runbook.WithMatches(o.NotCopied)
 	if err := p.loadRunbooks(o); err != nil {
 		return hint.ForOptions(err, "runbook")
 	}

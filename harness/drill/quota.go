@@ -10,8 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -42,7 +40,7 @@ func (p *plan) checkQuota(o Options) error {
 	}
 
 	for _, m := range p.members(p.args) {
-		if quotaOf(m) < 0 {
+		if m.Quota() < 0 {
 			return hint.Add(fmt.Errorf("etcd on %s has no quota, because %s is negative", m.Hostname, settings.QuotaFlag),
 				"choose disk-full, which is what happens to a cluster without a quota")
 		}
@@ -52,10 +50,6 @@ func (p *plan) checkQuota(o Options) error {
 		}
 	}
 	return nil
-}
-
-func quotaOf(m layout.Member) int64 {
-	return settings.Quota(etcdconfig.Of(m.Flags).Get(settings.QuotaFlag))
 }
 
 // maxQuotaRoom is the most room that the fault can fill in its time.

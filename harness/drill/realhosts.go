@@ -24,10 +24,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// WriteCluster writes the files of a built-in cluster, such as "systemd", to a new directory. Options.Cluster takes
-// the directory.
-func WriteCluster(dir, from string) error { return layout.Write(dir, from) }
-
 // loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a
 // dry run are returned in the cluster's Obstacles field.
 func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
@@ -43,12 +39,8 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 		members = cmp.Or(members, s.Given.Members)
 	}
 	moves := harness.NeededBy(s.Break...).Address
-	variant := layout.Variant{Engine: o.engine, TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes, Cache: o.cache}
-	cluster, err := variant.Load(o.Cluster, members, o.EtcdArgs)
-	if found, ok := errors.AsType[*layout.Obstacles](err); ok && found.AllowsDryRun() && !slices.Contains(layout.Builtins, o.Cluster) {
-		found.Cluster.Obstacles = found
-		return found.Cluster, nil
-	}
+	variant := layout.Variant{Engine: o.engine, TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes, Cache: o.Cache}
+	cluster, err := variant.LoadForDryRun(o.Cluster, members, o.EtcdArgs)
 	return cluster, hint.ForOptions(err, "cluster")
 }
 

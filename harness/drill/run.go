@@ -25,6 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -70,7 +71,7 @@ type drill struct {
 //
 // Without Options.Cluster, a runbook would run on this machine, and is refused unless Options.AllowUnsafeRunbook is set.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
-	o.cache = new(InputCache) // the files may have changed since the drill was planned
+	o.Cache = new(memo.Cache) // the files may have changed since the drill was planned
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/secretfiles"
 )
 
 func TestFilesAreSearchedForSecrets(t *testing.T) {
@@ -15,8 +16,8 @@ func TestFilesAreSearchedForSecrets(t *testing.T) {
 		offset int
 		want   string
 	}{
-		"across two parts":      {"all.yml", partSize - 16, "***"},
-		"after the first part":  {"all.yml", partSize + 16, "***"},
+		"across two parts":      {"all.yml", secretfiles.PartSize - 16, "***"},
+		"after the first part":  {"all.yml", secretfiles.PartSize + 16, "***"},
 		"a collection's role":   {"ansible_collections/a/b/roles/c/defaults/main.yml", 0, "***"},
 		"a collection's manual": {"ansible_collections/a/b/docs/example.yml", 0, "Marble-Gate"},
 	} {

@@ -10,7 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/standstill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -54,7 +54,7 @@ func (d *drill) watchStandstill(ctx context.Context, idle func(context.Context) 
 			}
 
 			seen.Add(d.recorder.Now(), members)
-			if !jobsEnded || d.machine.LateSince(seen.Since()) > hardware.StallLimit {
+			if !jobsEnded || d.machine.LateSince(seen.Since()) > delay.StallLimit {
 				seen.Restart()
 			}
 

@@ -16,7 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/lifecycle"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // ask makes a request of the host's agent, if there is a session to it. doing, such as
@@ -51,7 +51,7 @@ func (h *Host) whyNoReply(l *link) error {
 // precedence over the host's programs. Background jobs are killed when the script ends.
 func (h *Host) Run(ctx context.Context, script string) (harness.Output, error) {
 	began := time.Now()
-	var stdout, stderr relay.Clip
+	var stdout, stderr clip.Clip
 	code, err := h.ask(ctx, "run a script on", request{Verb: verbRun, Script: script}, harness.Streams{Out: &stdout, Err: &stderr})
 	printed, dropped := stdout.Kept()
 	complaints, more := stderr.Kept()

@@ -20,18 +20,16 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
 
-// Checksum returns a SHA-256 of the files in a cluster's directory, or of the name of a built-in cluster. It does not depend on
-// the directory's path.
-func Checksum(name string) (string, error) {
-	total, _, err := Checksums(nil, name)
-	return total, err
-}
-
-// Checksums is like Checksum, and also describes each file. An empty directory has no Content. Both leave out what cannot affect
+// Checksums returns a SHA-256 of the files in a cluster's directory, or of the name of a built-in cluster. It does not depend on
+// the directory's path. It also describes each file; an empty directory has no Content. It leaves out what cannot affect
 // a drill: the comments of cluster.yaml, the documents next to it unless the Dockerfile copies files, and the spare versions of
 // the starter job's files.
 func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
-	dockerfile, _ := os.ReadFile(filepath.Join(name, "Dockerfile")) // it need not exist, and checksums reports any other error
+	if slices.Contains(Builtins, name) {
+		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
+	}
+
+	dockerfile, _ := os.ReadFile(filepath.Join(name, "Dockerfile")) // it need not exist, and List reports any other error
 	buildReadsFiles := copiesFromContext.Match(dockerfile)
 	isUnused := func(dir userdir.Copy, file string) bool {
 		if !strings.Contains(file, "/") {
@@ -39,16 +37,37 @@ func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 		}
 		return isSpareOfStarterJob(dir, file)
 	}
-	return checksums(cache, name, isUnused, valuesOfSettings)
+
+	dir, err := userdir.Lister{Cache: cache}.List(name)
+	if err != nil {
+		return "", nil, err
+	}
+	sums, err := dir.Sums(func(file string) bool {
+		return !slices.Contains([]string{BaselineFile, settingsFile, ".gitattributes"}, file) && !isUnused(dir, file)
+	})
+	if err != nil {
+		return "", nil, err
+	}
+
+	ofFiles := sums.Total()
+	for _, empty := range dir.EmptyDirs() { // Git drops them, so they are no part of the total
+		sums = append(sums, userdir.Sum{Name: empty})
+	}
+
+	text, err := dir.Read(settingsFile)
+	if err != nil { // it may be a link that List omits
+		text, err = os.ReadFile(filepath.Join(name, settingsFile))
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "", nil, err
+	}
+	text = valuesOfSettings(text)
+	total := fmt.Sprintf("%x", sha256.Sum256(append(text, ofFiles...)))
+	return total, append(sums, userdir.Sum{Name: settingsFile, Content: fmt.Sprintf("%x", sha256.Sum256(text))}), nil
 }
 
 // copiesFromContext matches the instructions by which a Dockerfile may read any file of its directory.
 var copiesFromContext = lazyregexp.New(`(?im)^[ \t]*(COPY|ADD)\b`)
-
-// ReleasedChecksums is like Checksums, but leaves nothing out. Releases up to 2a8ddb1 have stored these.
-func ReleasedChecksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
-	return checksums(cache, name, func(userdir.Copy, string) bool { return false }, bytes.Clone)
-}
 
 func isSpareOfStarterJob(dir userdir.Copy, file string) bool {
 	_, onNode, _ := strings.Cut(dir.OriginalOf(file), "/")
@@ -73,37 +92,4 @@ func appendValues(text []byte, n *yaml.Node) []byte {
 		text = appendValues(text, child)
 	}
 	return text
-}
-
-func checksums(cache *memo.Cache, name string, omits func(userdir.Copy, string) bool, normalize func([]byte) []byte) (string, userdir.Sums, error) {
-	if slices.Contains(Builtins, name) {
-		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
-	}
-
-	dir, err := userdir.Lister{Cache: cache}.List(name)
-	if err != nil {
-		return "", nil, err
-	}
-	sums, err := dir.Sums(func(file string) bool {
-		return !slices.Contains([]string{BaselineFile, settingsFile, ".gitattributes"}, file) && !omits(dir, file)
-	})
-	if err != nil {
-		return "", nil, err
-	}
-
-	ofFiles := sums.Total()
-	for _, empty := range dir.EmptyDirs() { // Git drops them, so they are no part of the total
-		sums = append(sums, userdir.Sum{Name: empty})
-	}
-
-	text, err := dir.Read(settingsFile)
-	if err != nil { // it may be a link that List omits
-		text, err = os.ReadFile(filepath.Join(name, settingsFile))
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return "", nil, err
-	}
-	text = normalize(text)
-	total := fmt.Sprintf("%x", sha256.Sum256(append(text, ofFiles...)))
-	return total, append(sums, userdir.Sum{Name: settingsFile, Content: fmt.Sprintf("%x", sha256.Sum256(text))}), nil
 }

@@ -11,7 +11,7 @@ func TestADocumentCountsIfTheDockerfileMayCopyIt(t *testing.T) {
 		t.Chdir(t.TempDir())
 		checksumWith := func(requirement string) string {
 			write(t, "-- Dockerfile --\nFROM base\n"+instruction+"\n-- requirements.txt --\n"+requirement)
-			sum, err := Checksum("c")
+			sum, _, err := Checksums(nil, "c")
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -11,7 +11,7 @@ func TestMachinesGetEmptyDirectories(t *testing.T) {
 	g := NewWithT(t)
 	t.Chdir(t.TempDir())
 	g.Expect(Write("c", "systemd")).To(Succeed())
-	before, err := Checksum("c")
+	before, _, err := Checksums(nil, "c")
 	g.Expect(err).NotTo(HaveOccurred())
 	for _, dir := range []string{"m1/srv/our uploads", "all/lib/x", "workstation/srv/out", "m1/var/lib/etcd/member", "m1/proc/1", "notes/etc"} {
 		g.Expect(os.MkdirAll("c/"+dir, 0o755)).To(Succeed())
@@ -23,5 +23,6 @@ func TestMachinesGetEmptyDirectories(t *testing.T) {
 	g.Expect(c.Members[1].Dirs).To(And(ContainElement("/usr/lib/x"), Not(ContainElement("/srv"))))
 	g.Expect(c.NewMachines[0].Dirs).To(Equal(c.Members[0].Dirs))
 	g.Expect(c.Workstation.Dirs).To(Equal([]string{"/srv", "/srv/out"}))
-	g.Expect(Checksum("c")).To(Equal(before), "a checkout without these directories must have the same checksum")
+	after, _, err := Checksums(nil, "c")
+	g.Expect(after, err).To(Equal(before), "a checkout without these directories must have the same checksum")
 }

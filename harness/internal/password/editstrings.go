@@ -1,17 +1,21 @@
-package record
+package password
 
-import "reflect"
+import (
+	"reflect"
+	"slices"
+	"strings"
+)
 
-// stringEdit returns the replacement of a string.
-type stringEdit func(string) string
+// StringEdit returns the replacement of a string.
+type StringEdit func(string) string
 
-// editChooser returns the edit for the strings in a value, or nil to leave the whole value as it is. field is TYPE.FIELD if the
+// EditChooser returns the edit for the strings in a value, or nil to leave the whole value as it is. field is TYPE.FIELD if the
 // value is a field of a struct, and otherwise "". outer is the edit of the value that contains it.
-type editChooser func(typ reflect.Type, field string, outer stringEdit) stringEdit
+type EditChooser func(typ reflect.Type, field string, outer StringEdit) StringEdit
 
-// editStrings edits the strings in a value. It replaces lists, maps and pointers by copies, because earlier copies of the evidence
+// EditStrings edits the strings in a value. It replaces lists, maps and pointers by copies, because earlier copies of the evidence
 // share them.
-func editStrings(v reflect.Value, field string, outer stringEdit, choose editChooser) {
+func EditStrings(v reflect.Value, field string, outer StringEdit, choose EditChooser) {
 	edit := choose(v.Type(), field, outer)
 	if edit == nil || v.IsZero() {
 		return
@@ -20,7 +24,7 @@ func editStrings(v reflect.Value, field string, outer stringEdit, choose editCho
 	editedCopyOf := func(original reflect.Value) reflect.Value {
 		copied := reflect.New(original.Type()).Elem()
 		copied.Set(original)
-		editStrings(copied, "", edit, choose)
+		EditStrings(copied, "", edit, choose)
 		return copied
 	}
 
@@ -30,7 +34,7 @@ func editStrings(v reflect.Value, field string, outer stringEdit, choose editCho
 	case reflect.Struct:
 		for member, value := range v.Fields() {
 			if member.IsExported() {
-				editStrings(value, v.Type().Name()+"."+member.Name, edit, choose)
+				EditStrings(value, v.Type().Name()+"."+member.Name, edit, choose)
 			}
 		}
 	case reflect.Pointer:
@@ -39,7 +43,7 @@ func editStrings(v reflect.Value, field string, outer stringEdit, choose editCho
 		list := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 		reflect.Copy(list, v)
 		for i := range list.Len() {
-			editStrings(list.Index(i), "", edit, choose)
+			EditStrings(list.Index(i), "", edit, choose)
 		}
 		v.Set(list)
 	case reflect.Map:
@@ -49,4 +53,21 @@ func editStrings(v reflect.Value, field string, outer stringEdit, choose editCho
 		}
 		v.Set(entries)
 	}
+}
+
+// reportKeys are the report fields that must not be masked, because firedrill generates them and uses them as lookup keys when
+// rendering.
+var reportKeys = strings.Fields(`Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check
+	PlanPart.Kind PlanFact.Name PlanWarning.Kind PlanFlag.Name`)
+
+// MaskTexts returns a copy of a report or of a text, with each string masked. It changes no enumeration.
+func MaskTexts[T any](value T, mask func(string) string) T {
+	EditStrings(reflect.ValueOf(&value).Elem(), "", mask, func(typ reflect.Type, field string, outer StringEdit) StringEdit {
+		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
+		if isEnumeration || slices.Contains(reportKeys, field) {
+			return nil
+		}
+		return outer
+	})
+	return value
 }

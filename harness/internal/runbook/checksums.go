@@ -30,7 +30,6 @@ type Checksums struct {
 type checksumSource struct {
 	runbook *Runbook
 	files   userdir.Sums
-	cluster string
 }
 
 // ReadChecksums takes the arguments of Load, with the name of the cluster. It does not parse the runbook, and needs none of its
@@ -54,13 +53,8 @@ func ReadChecksums(cache *memo.Cache, file, cluster, plan string, o Options, omi
 		return name != r.Name && !slices.ContainsFunc(elsewhere, func(other string) bool { return strings.HasPrefix(name+"/", other+"/") })
 	})
 	sums.UsedFiles = files.Total()
-	sums.source = &checksumSource{r, files, cluster}
+	sums.source = &checksumSource{r, files}
 	return sums, err
-}
-
-// ReleasedCluster returns layout.ReleasedChecksums of the runbook's cluster.
-func (c Checksums) ReleasedCluster() (string, userdir.Sums, error) {
-	return layout.ReleasedChecksums(c.source.runbook.lister.Cache, c.source.cluster)
 }
 
 // namesOf converts paths to names in r.Files. A link to a file keeps its own name.
@@ -82,7 +76,7 @@ func (r *Runbook) namesOf(paths ...string) (names []string) {
 type Compared struct {
 	Dir   string // absolute, without links
 	Files userdir.Sums
-	// WithUnread also has the documents and the spare versions that the runbook does not read. Releases up to 2a8ddb1 compared them.
+	// WithUnread also has the documents and the spare versions that the runbook does not read. They may reveal a secret.
 	WithUnread userdir.Sums
 
 	runbook *Runbook
@@ -149,7 +143,7 @@ func (c Checksums) comparedWithout(unread, others []string, isResult func(name s
 	}
 
 	for i := 0; i < len(code); i++ { // a called runbook may call another
-		for _, name := range r.calledBy(code[i], slices.Sorted(maps.Keys(uncalled))) {
+		for _, name := range calledBy(code[i], slices.Sorted(maps.Keys(uncalled))) {
 			code = append(code, uncalled[name])
 			delete(uncalled, name)
 		}
@@ -183,4 +177,14 @@ func (r *Runbook) codeOf(name, text string) string {
 		return text
 	}
 	return comments.ReplaceAllString(text, "")
+}
+
+// WithMatches returns the paths, and the files that match them as patterns.
+func WithMatches(paths []string) []string {
+	all := slices.Clone(paths)
+	for _, pattern := range paths {
+		matches, _ := filepath.Glob(pattern) // an invalid pattern is treated as a literal path
+		all = append(all, matches...)
+	}
+	return all
 }

@@ -8,7 +8,6 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -28,15 +27,8 @@ var (
 	inputOption   = lazyregexp.New(`^-[a-z]*s`)
 )
 
-// olderStarterCalls are the variables by which a starter that predates the library calls its own functions, Compose and a
-// decompressor, and its listing of a backup.
-var olderStarterCalls = []string{
-	`"$1"`, `"$program"`, `"$reporter"`, `"${@:2}"`, `"$compose \"\$@\""`, `"${compose[$1]} \"\$@\""`,
-	`$(find "$scratch/.archive" -type f)`,
-}
-
 // calledBy returns those runbooks whose names the code has, or may compute. In doubt, a runbook counts as called.
-func (r *Runbook) calledBy(code string, runbooks []string) (called []string) {
+func calledBy(code string, runbooks []string) (called []string) {
 	if len(runbooks) == 0 || anyName.MatchString(code) {
 		return runbooks
 	}
@@ -46,9 +38,8 @@ func (r *Runbook) calledBy(code string, runbooks []string) (called []string) {
 		endings = append(endings, match[1])
 	}
 	unquote := strings.NewReplacer(`\`, "", `"`, "", `'`, "")
-	isOlderStarter := starter.PredatesLibrary(r.Source)
 	for _, program := range startedPrograms(code) {
-		if computedPart.MatchString(program) && (!isOlderStarter || !slices.Contains(olderStarterCalls, program)) {
+		if computedPart.MatchString(program) {
 			endings = append(endings, unquote.Replace(computedPart.ReplaceAllString(program, "")))
 		}
 	}

@@ -85,7 +85,7 @@ func Forecast(jobs []Job, parallel int) render.DrillsPlan {
 		each = aboutDrillOnNodes
 	case slices.ContainsFunc(jobs, func(j Job) bool { return j.Options.Cluster != "" }):
 		each = aboutDrillOnRealHosts
-		if cluster, err := drill.ReadCluster(jobs[0].Options); err == nil && cluster.Job != "" { // the dry run reports the error
+		if cluster, err := drill.ReadCluster(jobs[0].Options); err == nil && cluster.Job != nil { // the dry run reports the error
 			each += aboutBackupJob
 		}
 	}

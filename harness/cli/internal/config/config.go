@@ -220,3 +220,18 @@ func Words(flags *pflag.FlagSet, except ...string) (line []string) {
 	})
 	return line
 }
+
+// EffectiveValues returns the values of a flag. It returns none for a flag that is unset, empty or switched off.
+func EffectiveValues(f *pflag.Flag) []string {
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		return list.GetSlice()
+	}
+	text := f.Value.String()
+	unset := !f.Changed && text == f.DefValue // a resumed sweep sets flag values without setting Changed
+	off := f.Value.Type() == "bool" && text == "false"
+	neutral := text == "" || text == option.Named(f.Name).Neutral
+	if unset || off || neutral {
+		return nil
+	}
+	return []string{text}
+}

@@ -13,6 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
@@ -32,47 +33,45 @@ func (cl Client) Commands() []*cobra.Command {
 		Example: indent("# See which hosts are up\nfiredrill host ls\n\n# Read the log of etcd on m1\nfiredrill host logs m1"),
 	}, cl.copyCommand())
 	commands := []*cobra.Command{host}
-	for _, verb := range bastion.Verbs() {
-		s, _ := bastion.SignatureOf(verb)
-		switch path, short, _, _ := s.Help(); {
-		case short == "":
-		case strings.HasPrefix(path, "host "):
-			host.AddCommand(cl.command(s))
+	for _, op := range operation.Table {
+		switch {
+		case op.Short == "":
+		case strings.HasPrefix(op.Command, "host "):
+			host.AddCommand(cl.command(op))
 		default:
-			commands = append(commands, cl.command(s))
+			commands = append(commands, cl.command(op))
 		}
 	}
 	return commands
 }
 
 // command generates the command of an operation.
-func (cl Client) command(s bastion.Signature) *cobra.Command {
-	_, short, long, example := s.Help()
+func (cl Client) command(op operation.Operation) *cobra.Command {
 	follow := false
 	c := &cobra.Command{
-		Use:                   s.String(),
-		Short:                 short,
-		Long:                  cmp.Or(long, words.Capital(short)+".") + footer,
-		Example:               indent(example),
+		Use:                   op.Usage(),
+		Short:                 op.Short,
+		Long:                  cmp.Or(op.Long, words.Capital(op.Short)+".") + footer,
+		Example:               indent(op.Example),
 		DisableFlagsInUseLine: true,
 		Args: func(_ *cobra.Command, args []string) error {
-			return bastion.Call{Verb: s.Verb, Args: withoutDashes(args)}.Check()
+			return bastion.Call{Verb: op.Verb, Args: withoutDashes(args)}.Check()
 		},
-		ValidArgsFunction: completeHosts(s.Hosts),
+		ValidArgsFunction: completeHosts(op.Hosts()),
 		RunE: func(c *cobra.Command, args []string) error {
-			if follow || (s.Option == bastion.OptionJSON && cl.Console.JSON()) {
-				args = append(args, s.Option)
+			if follow || (op.Option == bastion.OptionJSON && cl.Console.JSON()) {
+				args = append(args, op.Option)
 			}
-			return cl.send(c.Context(), nil, cl.Console.Out, s.Verb, withoutDashes(args)...)
+			return cl.send(c.Context(), nil, cl.Console.Out, op.Verb, withoutDashes(args)...)
 		},
 	}
-	switch s.Option {
+	switch op.Option {
 	case bastion.OptionJSON:
 		cl.Console.AddFormatFlags(c)
 	case bastion.OptionFollow:
 		c.Flags().BoolVarP(&follow, "follow", "f", false, "keep printing new lines, until Ctrl-C")
 	}
-	if adapt := adapters[s.Verb]; adapt != nil {
+	if adapt := adapters[op.Verb]; adapt != nil {
 		adapt(cl, c)
 	}
 	return c

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -50,7 +50,7 @@ func (a Attempt) IsFor(g Goal) bool { return a.key == g.key() }
 // Begin records an attempt in a directory of results. Call end once the result is stored. After an error the run must not start,
 // because an older pass would count in its place.
 func (g Goal) Begin(dir string, now time.Time) (end func(), err error) {
-	_ = drill.MakeRunsDir(dir) // storing the result reports this error
+	_ = runsdir.Make(dir) // storing the result reports this error
 	prefix := now.UTC().Format(attemptLayout) + "-attempt-" + g.key() + "-"
 	path := filepath.Join(dir, prefix+"0.json")
 

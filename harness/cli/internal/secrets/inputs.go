@@ -1,4 +1,4 @@
-package drill
+package secrets
 
 import (
 	"maps"
@@ -6,26 +6,30 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/secretfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 )
 
-// InputsHaveSecret reports whether a drill would mask a part of these inputs: the runbook in Options.RunbookName with its options,
+// InInputs reports whether a drill would mask a part of these inputs: the runbook in Options.RunbookName with its options,
 // the cluster, files by their directory, and the values of other options. Each may be absent.
-func InputsHaveSecret(o Options, files map[string][]string, values []string) bool {
-	source := ownText(textOf(o.RunbookName))
+func InInputs(o drill.Options, files map[string][]string, values []string) bool {
+	source, _ := runbook.ReadLocal(o.RunbookName) // a drill reports an unreadable runbook
 	dirs := listed(files)
-	cluster, _ := loadLayout(harness.Scenario{}, o) // the files of an invalid cluster are searched too
 
 	masker := new(password.Masker)
-	runbook.Options(o.Runbook).LearnSecrets(masker, source)
+	runbook.Options(o.Runbook).LearnSecrets(masker, secretfiles.OwnText(source))
 	masker.LearnArguments(values)
-	if cluster != nil {
-		cluster.LearnSecrets(masker)
+	if o.Cluster != "" {
+		variant := layout.Variant{Nodes: o.Kubernetes, Cache: o.Cache}
+		if cluster, _ := variant.LoadForDryRun(o.Cluster, o.Members, o.EtcdArgs); cluster != nil { // the files of an invalid cluster are searched too
+			cluster.LearnSecrets(masker)
+		}
 	}
-	learnFiles(masker, dirs)
+	secretfiles.Learn(masker, dirs)
 	return masker.HasValues() || !slices.Equal(masker.Args(values), values)
 }
 

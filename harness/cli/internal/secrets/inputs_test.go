@@ -1,4 +1,4 @@
-package drill
+package secrets
 
 import (
 	"errors"
@@ -6,21 +6,24 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestOnlySampleClustersWithPasswordsHaveASecret(t *testing.T) {
-	settings, err := filepath.Glob("../../fixtures/clusters/*/cluster.yaml")
+	settings, err := filepath.Glob("../../../../fixtures/clusters/*/cluster.yaml")
 	if err != nil || len(settings) == 0 {
 		t.Fatalf("got the clusters %v and %v, want some", settings, err)
 	}
 	withPasswords := []string{"auth", "compose-patroni", "cronjob", "patroni"}
 	for _, file := range settings {
-		o := Options{Cluster: filepath.Dir(file)}
-		_, files, err := ClusterChecksums(o)
+		o := drill.Options{Cluster: filepath.Dir(file)}
+		_, files, err := layout.Checksums(nil, o.Cluster)
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := InputsHaveSecret(o, map[string][]string{o.Cluster: files.Names()}, nil)
+		got := InInputs(o, map[string][]string{o.Cluster: files.Names()}, nil)
 		if want := slices.Contains(withPasswords, filepath.Base(o.Cluster)); got != want {
 			t.Errorf("%s has a secret: got %t, want %t", o.Cluster, got, want)
 		}
@@ -33,8 +36,8 @@ func TestARunbookShowsWhichOfItsInputsAreSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	for variable, want := range map[string]bool{"WORD": false, "OTHER=Marble-Gate": false, "WORD=Marble-Gate": true} {
-		o := Options{RunbookName: file, Runbook: RunbookOptions{Env: []string{variable}}}
-		if got := InputsHaveSecret(o, nil, nil); got != want {
+		o := drill.Options{RunbookName: file, Runbook: drill.RunbookOptions{Env: []string{variable}}}
+		if got := InInputs(o, nil, nil); got != want {
 			t.Errorf("%s is a secret: got %t, want %t", variable, got, want)
 		}
 	}
@@ -54,7 +57,7 @@ func TestTheUsersSettingsAreSearchedInsideALibrary(t *testing.T) {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte("DB_PASSWORD='Marble-Gate'\n"), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if got := InputsHaveSecret(Options{}, map[string][]string{dir: {name}}, nil); got != want {
+		if got := InInputs(drill.Options{}, map[string][]string{dir: {name}}, nil); got != want {
 			t.Errorf("%s is searched: got %t, want %t", name, got, want)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -30,7 +30,7 @@ func (s *Sweep) storedArguments(flag string) []string {
 	if s.Stored != nil && slices.Equal(given, argumentsOf(s.Stored.Sweep.Runbook, s.Stored.EtcdArgs)[flag]) {
 		return given
 	}
-	return drill.MaskArgs(s.Plan.Sweep.Runbook.File, given)
+	return secrets.MaskArgs(s.Plan.Sweep.Runbook.File, given)
 }
 
 // argumentsToResume returns the flags that --resume needs again, because one of their values is masked.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/salts"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
@@ -38,7 +38,7 @@ func Values(r policy.Runbook) (values []string, mayBeSecret bool) {
 		}
 	}
 	slices.Sort(entries)
-	values = append(drill.MaskArgs(r.File, entries), r.Input...)
+	values = append(secrets.MaskArgs(r.File, entries), r.Input...)
 	return values, slices.ContainsFunc(values, func(value string) bool { return !publicValue.MatchString(value) })
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -21,13 +22,13 @@ func PrintedRunbook(r policy.Runbook) policy.Runbook {
 }
 
 // WithoutPasswords masks the passwords in a list of arguments.
-func WithoutPasswords(args []string) []string { return drill.MaskArgs("", args) }
+func WithoutPasswords(args []string) []string { return secrets.MaskArgs("", args) }
 
 // Printed returns a copy of a sweep's result with secrets masked. Earlier firedrill releases stored the values of --env and
 // --input, so those values are also masked wherever a run quotes them.
 func Printed(r policy.Result) policy.Result {
 	values := storedValues(r.Sweep.Runbook)
-	mask := func(text string) string { return drill.MaskValues(text, values) }
+	mask := func(text string) string { return secrets.MaskValues(text, values) }
 	r.Sweep.Runbook = PrintedRunbook(r.Sweep.Runbook)
 	r.EtcdArgs = WithoutPasswords(r.EtcdArgs)
 
@@ -59,7 +60,7 @@ func PrintedReport(report reports.Report, stored policy.Runbook) reports.Report 
 	for _, line := range values.Input { // MaskValues skips short lines
 		report.Rerun = strings.ReplaceAll(report.Rerun, "--input "+words.Quote(line)+" ", "--input "+words.Quote(hidden)+" ")
 	}
-	return drill.MaskValues(report, values)
+	return secrets.MaskValues(report, values)
 }
 
 // storedValues returns the variables and the lines of input whose values a sweep has stored.

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -44,7 +45,7 @@ type Sweep struct {
 	Console *console.Console
 	// Job builds a drill as `firedrill run` would, from a scenario and a plan with a single configuration.
 	Job      func(harness.Scenario, policy.Plan) (batch.Job, error)
-	Cache    *drill.InputCache // for planning; may be nil
+	Cache    *memo.Cache // for planning; may be nil
 	Validate func(harness.Scenario, drill.Options) error
 	Drill    func(context.Context, harness.Runtime, harness.Scenario, drill.Options) (reports.Report, error)
 	Rerun    func(policy.Plan) string // returns the command that runs a plan on the same hosts

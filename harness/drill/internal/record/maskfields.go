@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // exception is a part of the evidence that is not masked.
@@ -70,26 +72,9 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 // masked in them again, which also covers their other fields.
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
 
-// reportKeys are the report fields that must not be masked, because firedrill generates them and uses them as lookup keys when
-// rendering.
-var reportKeys = strings.Fields(`Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check
-	PlanPart.Kind PlanFact.Name PlanWarning.Kind PlanFlag.Name`)
-
-// MaskTexts returns a copy of a report or of a text, with each string masked. It changes no enumeration.
-func MaskTexts[T any](value T, mask func(string) string) T {
-	editStrings(reflect.ValueOf(&value).Elem(), "", mask, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
-		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
-		if isEnumeration || slices.Contains(reportKeys, field) {
-			return nil
-		}
-		return outer
-	})
-	return value
-}
-
 // maskStrings masks all strings in a value, except for those in unmasked.
-func (r *Recorder) maskStrings(v reflect.Value, mask stringEdit) {
-	editStrings(v, "", mask, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
+func (r *Recorder) maskStrings(v reflect.Value, mask password.StringEdit) {
+	password.EditStrings(v, "", mask, func(typ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
 		switch {
 		case isUnmasked(typ.Name()), isUnmasked(field):
 			return nil

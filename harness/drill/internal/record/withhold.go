@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -108,7 +109,7 @@ func (r *Recorder) LearnOwnWords() {
 	ev := r.Evidence()
 	r.addExitsOf(ev)
 	maskSettings(&ev)
-	editStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer stringEdit) stringEdit {
+	password.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
 		switch {
 		case isOwnField(field):
 			return learn
@@ -143,7 +144,7 @@ func (r *Recorder) addExitsOf(ev harness.Evidence) {
 		r.Output.AddExit(reason)
 		return reason
 	}
-	editStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer stringEdit) stringEdit {
+	password.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
 		if field == "EtcdExit.Words" {
 			return add
 		}
@@ -191,7 +192,7 @@ func withholdIn[T any](filter *withhold.Filter, value *T) {
 	if filter == nil {
 		return
 	}
-	editStrings(reflect.ValueOf(value).Elem(), "", filter.Text, func(typ reflect.Type, field string, outer stringEdit) stringEdit {
+	password.EditStrings(reflect.ValueOf(value).Elem(), "", filter.Text, func(typ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
 		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
 		switch {
 		case isEnumeration:

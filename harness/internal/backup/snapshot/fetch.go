@@ -43,11 +43,8 @@ type Options struct {
 type Unpacking struct {
 	AgeIdentity    string // an optional file with age keys
 	DecryptCommand string // an optional shell command that decrypts its standard input
-	MaxBytes       int64  // the maximum size after unpacking; 0 means DefaultMaxBytes
+	MaxBytes       int64  // the maximum size after unpacking; 0 means dbsize.DefaultMaxUnpacked
 }
-
-// DefaultMaxBytes is four times the largest quota that etcd recommends.
-const DefaultMaxBytes = unwrap.DefaultMaxBytes
 
 // IsUnfit reports whether err means that the file is not an intact snapshot. After any other error, the file's state is
 // unknown.

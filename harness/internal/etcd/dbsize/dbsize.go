@@ -14,3 +14,6 @@ func Slack(bytes int64) time.Duration { return time.Duration(bytes/slowestPass) 
 
 // ProgressInterval is how often a long phase reports that it is still running.
 const ProgressInterval = 30 * time.Second
+
+// DefaultMaxUnpacked is the default limit for the size of an unpacked backup: four times the largest quota that etcd recommends.
+const DefaultMaxUnpacked = 32 << 30

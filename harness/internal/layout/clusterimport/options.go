@@ -13,16 +13,17 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
-// Options mirrors drill.ImportOptions, which documents the fields.
+// Options say which nodes Run reads.
 type Options struct {
-	Hosts, SSHArgs  []string
-	Dir             string
-	Unit, Manifest  string
-	Add             []string
-	Backup          string
-	DryRun, Verbose bool
+	Hosts, SSHArgs  []string // destinations and additional arguments for ssh
+	Dir             string   // must be new or empty
+	Unit, Manifest  string   // etcd's systemd unit or static Pod manifest; detected if both are empty
+	Add             []string // further paths, patterns and units to copy
+	Backup          string   // the path at which the runbook expects the newest backup
+	DryRun, Verbose bool     // DryRun only lists the commands; Verbose passes each one to Progress
 	Progress        func(line string)
 
+	// RequireAllMembers makes it an error, and not a warning, if etcd lists a member that is not among Hosts.
 	RequireAllMembers bool
 }
 

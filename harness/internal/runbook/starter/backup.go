@@ -31,7 +31,7 @@ func (set *Set) CheckNeedsBackupJob() error {
 }
 
 // AddBackupJob writes the job into the directory of a cluster that needs it, and returns the paths of the new files there. If
-// the job does not fit, it writes nothing, and the error matches errors.ErrUnsupported.
+// the job does not fit, it writes nothing, and the error matches ErrNoFit.
 func (set *Set) AddBackupJob() (written []string, err error) {
 	s, err := newSite(set.cluster, installFile)
 	if err != nil {

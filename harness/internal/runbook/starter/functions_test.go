@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"os/exec"
@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // These tests call the functions of a script that decide something, and reach no host. The cases in
@@ -55,13 +57,13 @@ has() {
 `
 
 // functionsOf returns a script without the line that runs it.
-func functionsOf(t *testing.T, r Runbook) string {
+func functionsOf(t *testing.T, r starter.Runbook) string {
 	t.Helper()
 	return between(t, r.Script, "#!", "\nrun_script \"$@\"")
 }
 
 // expectCalls runs each key after the functions of a script, and matches its output with the value.
-func expectCalls(t *testing.T, r Runbook, prepare string, patterns map[string]string) {
+func expectCalls(t *testing.T, r starter.Runbook, prepare string, patterns map[string]string) {
 	t.Helper()
 	functions := functionsOf(t, r) + fakeInspection + prepare + "\n"
 	for commands, pattern := range patterns {

@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"crypto/sha256"
@@ -14,12 +14,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // These tests call the functions that run on a host, on files in a temporary directory.
 
 // hostFunctions returns the code that a host receives, with that host's facts.
-func hostFunctions(t *testing.T, r Runbook, host string) string {
+func hostFunctions(t *testing.T, r starter.Runbook, host string) string {
 	t.Helper()
 	return functionsOf(t, r) + `
 		set +euo pipefail

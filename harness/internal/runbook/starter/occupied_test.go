@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import "testing"
 

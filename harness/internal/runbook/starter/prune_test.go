@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"fmt"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
@@ -37,7 +38,7 @@ func jobFunctions(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set, err := facts.Starters(recovery.StarterTemplates())
+	set, err := starter.NewSet(recovery.StarterTemplates(), facts)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 package starter
 
 // Renewal is a new text for a generated file that is no runbook. It is an alias, so that the command can name it too.
-type Renewal = struct {
+type Renewal struct {
 	Path, Text   string
 	Conflict     string // why the file must stay, and get the text in a file next to it; "": it is replaced
 	MayHaveEdits bool   // the file needs a backup

@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"os"
@@ -86,7 +86,7 @@ func TestARollbackOfOnlyAPrefixIsRefused(t *testing.T) {
 }
 
 func TestTheSectionThatARollbackNamesExists(t *testing.T) {
-	page, err := os.ReadFile("../plan/planfile/example/README.md.tmpl")
+	page, err := os.ReadFile("../../../cli/internal/plan/planfile/example/README.md.tmpl")
 	if err != nil {
 		t.Fatal(err)
 	}

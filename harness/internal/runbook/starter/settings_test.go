@@ -1,15 +1,16 @@
-package starter
+package starter_test
 
 import (
 	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 // readSettings runs the part of a script that reads a host's settings, on its files in a cluster directory. change is a script
 // for sed, which is applied to copies of the files first.
-func readSettings(t *testing.T, r Runbook, dir, host, change string) string {
+func readSettings(t *testing.T, r starter.Runbook, dir, host, change string) string {
 	t.Helper()
 	const commands = `
 		HOSTNAME=$host unit=''

@@ -60,6 +60,3 @@ func IsGenerated(text string) bool { return stampOf(text).version > 0 }
 func IsOutdated(text string) bool {
 	return IsGenerated(text) && stampOf(text).version < templateVersion
 }
-
-// PredatesLibrary reports whether a script is a starter runbook of a version that had no library.
-func PredatesLibrary(script string) bool { return stampOf(script).predatesLibrary() }

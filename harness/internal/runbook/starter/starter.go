@@ -13,6 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
+// Disasters are those that have a starter runbook.
+var Disasters = []string{"data-lost", "quorum-lost", "member-lost", "member-corrupt", "member-unstartable", "quota-exceeded", "prefix-deleted"}
+
+// ErrNoFit matches the error for a disaster or a cluster that has no starter runbook.
+var ErrNoFit = errors.New("no starter runbook fits")
+
 // Runbook is a generated script that runs on the workstation, with the plan settings needed to test it.
 type Runbook struct {
 	File, Script     string
@@ -40,7 +46,7 @@ const templateVersion = 4
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }
 
-func (unfitError) Is(target error) bool { return target == errors.ErrUnsupported }
+func (unfitError) Is(target error) bool { return target == ErrNoFit }
 
 func unfit(reason error) error {
 	if errors.As(reason, new(versionError)) {
@@ -59,7 +65,7 @@ func unsupported(file string, c *layout.Cluster, reason error) error {
 	return fmt.Errorf("the starter runbook %s does not support %s: %w", file, c.Name, reason)
 }
 
-// Generate returns the self-contained runbook for a disaster. If no template fits, the error matches errors.ErrUnsupported.
+// Generate returns the self-contained runbook for a disaster. If no template fits, the error matches ErrNoFit.
 func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, error) {
 	r, ok := choose(disaster, len(c.Members))
 	if !ok {
@@ -81,6 +87,9 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	r.Warnings = s.Warnings
 	if c.Auth != nil {
 		r.AcceptHazards = append(r.AcceptHazards, "old-tokens-work")
+	}
+	if c.Kubernetes != nil && r.File == restoreFile { // no restore can keep the objects that changed after its snapshot
+		r.AcceptHazards = append(r.AcceptHazards, "objects-kept")
 	}
 	if s.NeedsPassword {
 		user := slices.Min(slices.Collect(maps.Keys(c.Auth.Passwords)))

@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"errors"
@@ -12,6 +12,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
+	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
 const (
@@ -51,9 +53,33 @@ func write(t *testing.T, name, text string) {
 	}
 }
 
-func generate(t *testing.T, dir, disaster string) Runbook {
+func runbookFor(o drill.Options, disaster string) (starter.Runbook, error) {
+	c, err := drill.ReadCluster(o)
+	if err != nil {
+		return starter.Runbook{}, err
+	}
+	return starter.Generate(recovery.StarterTemplates(), c, disaster)
+}
+
+func setFor(o drill.Options) (*starter.Set, error) {
+	c, err := drill.ReadCluster(o)
+	if err != nil {
+		return nil, err
+	}
+	return starter.NewSet(recovery.StarterTemplates(), c)
+}
+
+func filesFor(o drill.Options) (map[string]string, error) {
+	set, err := setFor(o)
+	if err != nil {
+		return nil, err
+	}
+	return set.Files(), nil
+}
+
+func generate(t *testing.T, dir, disaster string) starter.Runbook {
 	t.Helper()
-	r, err := For(drill.Options{Cluster: dir}, disaster)
+	r, err := runbookFor(drill.Options{Cluster: dir}, disaster)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +87,7 @@ func generate(t *testing.T, dir, disaster string) Runbook {
 }
 
 // withFacts runs a command after the declarations of a script, and returns its output.
-func withFacts(t *testing.T, r Runbook, command string, args ...string) string {
+func withFacts(t *testing.T, r starter.Runbook, command string, args ...string) string {
 	t.Helper()
 	facts, _, found := strings.Cut(r.Script, "\n# END OF YOUR SETTINGS")
 	if !found {
@@ -76,7 +102,7 @@ func withFacts(t *testing.T, r Runbook, command string, args ...string) string {
 
 func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
 	const screen = 24
-	for _, disaster := range Disasters {
+	for _, disaster := range starter.Disasters {
 		r := generate(t, samples+"backup-job", disaster)
 		if lines := strings.Count(between(t, r.Script, "\nmain() {", "\n}"), "\n") + 1; lines > screen {
 			t.Errorf("main of %s has %d lines, want at most %d", r.File, lines, screen)
@@ -93,7 +119,7 @@ func TestFactsPassShellCheck(t *testing.T) {
 		t.Skip("shellcheck is missing: install that package")
 	}
 	for _, sample := range []string{"auth", "backup-job", "compose-hosts", "compose-patroni", "config-file", "kubeadm-tls", "testdata/own-disks", "tls"} {
-		all, err := Files(drill.Options{Cluster: samples + sample})
+		all, err := filesFor(drill.Options{Cluster: samples + sample})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -107,7 +133,7 @@ func TestFactsPassShellCheck(t *testing.T) {
 
 func TestBothFormsHaveTheSameCode(t *testing.T) {
 	needs.Declare(t, needs.CPU)
-	all, err := Files(drill.Options{Cluster: "systemd"})
+	all, err := filesFor(drill.Options{Cluster: "systemd"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +151,7 @@ func TestBothFormsHaveTheSameCode(t *testing.T) {
 		}
 		return string(out)
 	}
-	for _, disaster := range Disasters {
+	for _, disaster := range starter.Disasters {
 		r := generate(t, "systemd", disaster)
 		single := filepath.Join(t.TempDir(), r.File)
 		write(t, single, r.Script)
@@ -151,7 +177,7 @@ func TestValuesStayText(t *testing.T) {
 		"HOST/etc/etcd.yaml": "name: HOST\ndata-dir: \"" + dataDir + "\"\nwal-dir: \"" + dataDir + "\\nHOST\"\n" +
 			"initial-advertise-peer-urls: http://HOST:2380\ninitial-cluster: " + peers + "\n",
 	})
-	for _, disaster := range Disasters {
+	for _, disaster := range starter.Disasters {
 		got := withFacts(t, generate(t, dir, disaster), `printf '%s|' "$data_dir" "${wal_dir[b]}"`)
 		if want := dataDir + "|" + dataDir + "\nb|"; got != want {
 			t.Errorf("%s: bash read %q, want %q", disaster, got, want)
@@ -160,7 +186,7 @@ func TestValuesStayText(t *testing.T) {
 }
 
 func TestPasswordIsOnlyInThePlan(t *testing.T) {
-	for _, disaster := range Disasters {
+	for _, disaster := range starter.Disasters {
 		r := generate(t, samples+"auth", disaster)
 		if strings.Contains(r.Script, "made-up-7") {
 			t.Errorf("%s contains the password", r.File)
@@ -238,19 +264,19 @@ func TestUnfitClustersAreRefused(t *testing.T) {
 		{samples + "testdata/rke2", "data-lost", "not in kubeadm's directory"},
 		{samples + "testdata/docker-mixed", "data-lost", "differ from those on kv-1"},
 	} {
-		_, err := For(drill.Options{Cluster: c.dir}, c.disaster)
-		if !errors.Is(err, ErrNoFit) || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("got the error %v, want ErrNoFit with %q", err, c.want)
+		_, err := runbookFor(drill.Options{Cluster: c.dir}, c.disaster)
+		if !errors.Is(err, starter.ErrNoFit) || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got the error %v, want starter.ErrNoFit with %q", err, c.want)
 		}
 	}
-	if _, err := For(drill.Options{Cluster: t.TempDir()}, "data-lost"); err == nil || errors.Is(err, ErrNoFit) {
-		t.Errorf("an empty directory gave %v, want another error than ErrNoFit", err)
+	if _, err := runbookFor(drill.Options{Cluster: t.TempDir()}, "data-lost"); err == nil || errors.Is(err, starter.ErrNoFit) {
+		t.Errorf("an empty directory gave %v, want another error than starter.ErrNoFit", err)
 	}
 }
 
 func TestEtcd34RestoresWithEtcdctl(t *testing.T) {
 	dir := cluster(t, files{"cluster.yaml": "etcd-version: 3.4.30\nsystem: {tools: [/usr/bin/etcdctl]}"})
-	for _, disaster := range Disasters {
+	for _, disaster := range starter.Disasters {
 		if got, want := withFacts(t, generate(t, dir, disaster), `echo -n $etcdctl ${etcdutl:-}`), "/usr/bin/etcdctl"; got != want {
 			t.Errorf("%s uses the tools %q, want %q", disaster, got, want)
 		}
@@ -277,8 +303,8 @@ func TestRisksGetWarnings(t *testing.T) {
 }
 
 func TestOnlyARestoreMayLoseKubernetesObjects(t *testing.T) {
-	for _, disaster := range Disasters {
-		r, err := For(drill.Options{Cluster: "kubeadm", Kubernetes: true}, disaster)
+	for _, disaster := range starter.Disasters {
+		r, err := runbookFor(drill.Options{Cluster: "kubeadm", Kubernetes: true}, disaster)
 		if err != nil {
 			t.Fatal(err)
 		}

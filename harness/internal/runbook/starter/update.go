@@ -38,7 +38,7 @@ type write struct {
 
 // Update brings the starter runbooks among some files, and in some directories, up to date. An edit either stays in its file, or
 // gets a backup and a warning. After an error, the outcome has the changes that were made. Without any starter runbook, the error
-// matches errors.ErrUnsupported.
+// matches ErrNoFit.
 func (set *Set) Update(paths []string) (Outcome, error) {
 	u := &update{Set: set}
 	if err := u.plan(paths); err != nil {

@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"io/fs"
@@ -12,6 +12,7 @@ import (
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
@@ -23,7 +24,7 @@ type updateTest struct {
 	t *testing.T
 
 	earlier, earlierSingle files
-	today                  Set
+	today                  *starter.Set
 	todaySingle            string
 }
 
@@ -32,15 +33,15 @@ func newUpdateTest(t *testing.T) *updateTest {
 	version := "etcd-version: 3.6.5"
 	before, err := drill.ReadCluster(drill.Options{Cluster: cluster(t, files{"cluster.yaml": version})})
 	u.Expect(err).NotTo(HaveOccurred())
-	set, err := before.Starters(u.earlierRelease())
+	set, err := starter.NewSet(u.earlierRelease(), before)
 	u.Expect(err).NotTo(HaveOccurred())
-	single, err := before.StarterRunbook(u.earlierRelease(), "data-lost")
+	single, err := starter.Generate(u.earlierRelease(), before, "data-lost")
 	u.Expect(err).NotTo(HaveOccurred())
 	u.earlier = set.Files()
 	u.earlierSingle = files{"ours.sh": single.Script}
 
 	moved := cluster(t, files{"cluster.yaml": version, envFile: env + "ETCD_DATA_DIR=/srv/moved\n"})
-	u.today, err = Load(drill.Options{Cluster: moved})
+	u.today, err = setFor(drill.Options{Cluster: moved})
 	u.Expect(err).NotTo(HaveOccurred())
 	u.todaySingle = generate(t, moved, "data-lost").Script
 	u.startWith(u.earlier)
@@ -88,7 +89,7 @@ func (u *updateTest) edit(name, pattern, replacement string) string {
 }
 
 // update also checks that a second update changes nothing, and reports the same problems.
-func (u *updateTest) update(paths ...string) Outcome {
+func (u *updateTest) update(paths ...string) starter.Outcome {
 	u.t.Helper()
 	outcome, err := u.today.Update(paths)
 	u.Expect(err).NotTo(HaveOccurred())
@@ -106,7 +107,7 @@ func TestUpdateKeepsOnlyTheUsersSettings(t *testing.T) {
 	u.Expect(u.today.Review("restore.sh", false).HasOtherFacts).To(BeTrue())
 
 	outcome := u.update("restore.sh", "rebuild.sh")
-	want := u.today.Files
+	want := u.today.Files()
 	want["facts.bash"] += ownSettings
 	want["staging.sh"] = u.earlierSingle["ours.sh"]
 	want["lib/ours.bash"] = "ours"
@@ -114,7 +115,7 @@ func TestUpdateKeepsOnlyTheUsersSettings(t *testing.T) {
 	u.Expect(append(outcome.Warnings, outcome.Problems...)).To(BeEmpty())
 	u.Expect(os.Stat("facts.bash")).To(HaveField("Mode()", fs.FileMode(0o600)))
 	u.Expect(os.Stat("rebuild.sh")).To(HaveField("Mode()", fs.FileMode(0o755)))
-	u.Expect(u.today.Review("restore.sh", true)).To(Equal(Review{IsStarter: true}))
+	u.Expect(u.today.Review("restore.sh", true)).To(Equal(starter.Review{IsStarter: true}))
 }
 
 func TestUpdateSavesEditsThatItReplaces(t *testing.T) {
@@ -131,7 +132,7 @@ func TestUpdateSavesEditsThatItReplaces(t *testing.T) {
 
 		u.Expect(u.update(".").Warnings).To(ConsistOf(And(ContainSubstring(c.warning), ContainSubstring(c.file+".old.2"))))
 		got := u.files()
-		u.Expect(got[c.file]).To(Equal(u.today.Files[c.file]))
+		u.Expect(got[c.file]).To(Equal(u.today.Files()[c.file]))
 		u.Expect(got[c.file+".old"]).To(Equal("an earlier backup"))
 		u.Expect(got[c.file+".old.2"]).To(Equal(edited))
 	}
@@ -188,7 +189,7 @@ func TestUpdateTakesCRLFForNoEdit(t *testing.T) {
 		u.edit(name, "\n", "\r\n")
 	}
 	u.Expect(u.update(".").Changes).To(ContainElement(ContainSubstring("CRLF")))
-	u.Expect(u.files()).To(Equal(u.today.Files))
+	u.Expect(u.files()).To(Equal(u.today.Files()))
 }
 
 func TestUpdateWritesThroughLinks(t *testing.T) {
@@ -203,7 +204,7 @@ func TestUpdateWritesThroughLinks(t *testing.T) {
 
 	u.update("bin/restore")
 	u.Expect(u.files()).To(HaveLen(4), "only the scripts are regular files")
-	for name, text := range u.today.Files {
+	for name, text := range u.today.Files() {
 		u.Expect(os.ReadFile(name)).To(BeEquivalentTo(text))
 	}
 }
@@ -239,7 +240,7 @@ func TestARefusedUpdateChangesNothing(t *testing.T) {
 func TestUpdateNamesAScriptThatNoLongerFits(t *testing.T) {
 	u := newUpdateTest(t)
 	var err error
-	u.today, err = Load(drill.Options{Cluster: cluster(t, files{"cluster.yaml": "etcd-version: 3.5.9"})})
+	u.today, err = setFor(drill.Options{Cluster: cluster(t, files{"cluster.yaml": "etcd-version: 3.5.9"})})
 	u.Expect(err).NotTo(HaveOccurred())
 	u.Expect(u.update(".").Problems).To(ConsistOf(HavePrefix("do not use restore.sh"), HavePrefix("do not use rebuild.sh")))
 }
@@ -256,7 +257,7 @@ func TestUpdateOfScriptsThatPredateTheLibrary(t *testing.T) {
 	u.Expect(u.update(".").Warnings).To(And(HaveLen(2), HaveEach(ContainSubstring("(changed: ssh_options)"))))
 	got := u.files()
 	u.Expect(got["restore.sh.old"]).To(Equal(older["restore.sh"]))
-	u.Expect(got["quota.sh"]).To(Equal(u.today.Files["free-quota.sh"]))
+	u.Expect(got["quota.sh"]).To(Equal(u.today.Files()["free-quota.sh"]))
 	u.Expect(got["facts.bash"]).To(HaveSuffix("\ntimeout=900\n"))
 	u.Expect(os.Stat("facts.bash")).To(HaveField("Mode()", fs.FileMode(0o600)))
 

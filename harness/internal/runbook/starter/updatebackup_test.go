@@ -1,4 +1,4 @@
-package starter
+package starter_test
 
 import (
 	"os"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 const (
@@ -23,13 +24,13 @@ func withEarlierJob(t *testing.T) (u *updateTest, runbooks string) {
 	options := drill.Options{Cluster: cluster(t, files{})}
 	before, err := drill.ReadCluster(options)
 	u.Expect(err).NotTo(HaveOccurred())
-	set, err := before.Starters(u.earlierRelease())
+	set, err := starter.NewSet(u.earlierRelease(), before)
 	u.Expect(err).NotTo(HaveOccurred())
 	u.Expect(set.AddBackupJob()).To(ContainElements(jobScript, jobFacts))
 
 	t.Chdir(options.Cluster)
 	u.edit("a/etc/etcd.env", `\z`, "ETCD_DATA_DIR=/srv/moved\n")
-	u.today, err = Load(options)
+	u.today, err = setFor(options)
 	u.Expect(err).NotTo(HaveOccurred())
 	write(t, runbooks+"/backup.conf", set.BackupSettings())
 	return u, runbooks

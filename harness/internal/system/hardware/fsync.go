@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
 // diskProbe is a file for timing fsyncs. It has no name, so that no reader of its directory sees it.
@@ -39,7 +40,7 @@ func (p diskProbe) close() { _ = p.file.Close() }
 // watchDisk times fsyncs until the watch stops. The interval equals the limit, so a disk that stays slow is measured without a
 // pause.
 func (w *Watch) watchDisk(fsync func() error) {
-	ticker := time.NewTicker(FsyncLimit)
+	ticker := time.NewTicker(delay.FsyncLimit)
 	defer ticker.Stop()
 	for {
 		w.timeFsync(fsync)
@@ -62,7 +63,7 @@ func (w *Watch) timeFsync(fsync func() error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.record.FsyncWorst = max(w.record.FsyncWorst, took)
-	if took > FsyncLimit {
+	if took > delay.FsyncLimit {
 		ended := w.now()
 		w.addPeriod(harness.BusyPeriod{From: ended - took, To: ended, Stalled: true, Disk: true})
 	}

@@ -10,12 +10,13 @@ import (
 	"github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 func TestOnlyALongStallIsABusyPeriod(t *testing.T) {
 	var w Watch
-	w.note(harness.Stall{At: time.Second, Late: StallLimit})
+	w.note(harness.Stall{At: time.Second, Late: delay.StallLimit})
 	w.note(harness.Stall{At: 5 * time.Second, Late: 3 * time.Second})
 	want := []harness.BusyPeriod{{From: 2 * time.Second, To: 5 * time.Second, Stalled: true}}
 	if got := w.record.BusyPeriods; !slices.Equal(got, want) {

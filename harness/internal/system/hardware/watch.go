@@ -14,13 +14,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 )
 
-// Timings are unreliable if the machine stalled, or an fsync took, longer than these limits. For scale, outages are measured
-// with a probe every 20 ms and a gap threshold of 250 ms.
-const (
-	StallLimit = delay.StallLimit
-	FsyncLimit = delay.FsyncLimit
-)
-
 // queueLimit is the highest acceptable average of runnable threads per CPU. CPU-bound work slows down by that factor, although
 // timers are hardly delayed, because their threads mostly sleep.
 const queueLimit = 4
@@ -103,7 +96,7 @@ func (w *Watch) note(s harness.Stall) {
 	defer w.mu.Unlock()
 	w.record.StallTotal += s.Late
 	w.record.StallWorst = max(w.record.StallWorst, s.Late)
-	if s.Late > StallLimit {
+	if s.Late > delay.StallLimit {
 		w.addPeriod(harness.BusyPeriod{From: s.At - s.Late, To: s.At, Stalled: true})
 	}
 	last := len(w.record.Stalls) - 1
@@ -143,9 +136,9 @@ func (w *Watch) unfit(dir string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case w.record.StallWorst > StallLimit:
+	case w.record.StallWorst > delay.StallLimit:
 		return fmt.Sprintf("the machine was too busy: it stalled for %v", w.record.StallWorst.Round(time.Millisecond))
-	case w.record.FsyncWorst > FsyncLimit:
+	case w.record.FsyncWorst > delay.FsyncLimit:
 		return fmt.Sprintf("the disk was too busy: a 4 KiB fsync took %v", w.record.FsyncWorst.Round(time.Millisecond))
 	}
 	return ""

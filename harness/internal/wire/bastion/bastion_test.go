@@ -21,6 +21,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 )
 
 // callerMark has the test binary be a caller of its own: a program that can be
@@ -31,7 +32,7 @@ func TestMain(m *testing.M) {
 	if Main(os.Args) {
 		return
 	}
-	if slices.Contains(Tools, filepath.Base(os.Args[0])) {
+	if slices.Contains(operation.Tools, filepath.Base(os.Args[0])) {
 		playTool(os.Args[1:])
 	}
 	if socket := os.Getenv(callerMark); socket != "" {

@@ -18,7 +18,9 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion/internal/wrapper"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
@@ -43,7 +45,7 @@ func Main(args []string) (ran bool) {
 		}
 	}
 	socket := os.Getenv(SocketVariable)
-	isTool := len(args) > 0 && slices.Contains(Tools, filepath.Base(args[0]))
+	isTool := len(args) > 0 && slices.Contains(operation.Tools, filepath.Base(args[0]))
 	alreadyReported := isTool && filepath.Dir(args[0]) == reportedDir
 	isTabCompletion := len(args) > 1 && strings.HasPrefix(args[1], "__complete")
 	if socket == "" || !isTool || alreadyReported || isTabCompletion {
@@ -73,7 +75,7 @@ func (t tool) run() (code int, ran bool) {
 	var ended error // the call's error; valid once over is closed
 	go func() {
 		defer close(over)
-		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, Masked(t.args)...)}
+		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, password.MaskArgs(t.args)...)}
 		call = realstep.WithPlace(call, os.Getenv(realstep.PlaceVariable))
 		_, ended = Do(context.Background(), t.socket, call, harness.Streams{In: ending, Out: &onFirst{then: sync.OnceFunc(func() { close(begins) })}})
 	}()

@@ -15,6 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // playTool is a tool of a test's: a shell with this script.
@@ -200,7 +201,7 @@ func TestMasked(t *testing.T) {
 	} {
 		args := strings.Fields(line)
 		before := strings.Join(args, " ")
-		if got := strings.Join(Masked(args), " "); got != want {
+		if got := strings.Join(password.MaskArgs(args), " "); got != want {
 			t.Errorf("%q is recorded as %q", line, got)
 		}
 		if after := strings.Join(args, " "); after != before {

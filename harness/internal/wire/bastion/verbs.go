@@ -36,7 +36,7 @@ type Call struct {
 	Args []string // the verb's arguments; they may contain any byte except NUL
 }
 
-// The verbs. SignatureOf returns a verb's arguments, and Signature.Help describes the verbs that have a CLI command. In the
+// The verbs. operation.Table has each verb's arguments, and the help of those that have a CLI command. In the
 // arguments, NAME is a host, and PATH and DIR are relative to that host's root directory. Verbs that print a file write their
 // messages to standard error. Only Exec, Tool, Shell and Goals can have a nonzero exit code.
 const (
@@ -64,7 +64,7 @@ const (
 	Backup            = "backup"  // prints a backup; one that is damaged, deleted or changed is refused before the first byte
 	Bundle            = "bundle"  // prints the bundle of certificates
 	Env               = "env"     // prints the current environment, an operator.Kit, as one line of JSON
-	// Tool records that the caller runs one of etcd's tools (see Masked). The caller starts the tool once the call prints any
+	// Tool records that the caller runs one of etcd's tools (without passwords). The caller starts the tool once the call prints any
 	// output. It then sends the exit code in decimal as the call's input, optionally followed by lines of error output. See
 	// Main and AwaitTool.
 	Tool = "tool"
@@ -83,76 +83,30 @@ const (
 	CallOff = "call-off" // ends a game day before the team does
 )
 
-// Tools are the names of etcd's tools.
-var Tools = operation.Tools
-
 // The options of verbs. They follow the other arguments.
 const (
 	OptionFollow = "--follow"
 	OptionJSON   = "--json"
 )
 
-// Signature is how a verb is called.
-type Signature struct {
-	Verb   string
-	Args   string // as shown in the usage: "NAME DIR"
-	Least  int    // the minimum number of arguments, not counting the option
-	Most   int
-	Hosts  int    // how many leading arguments are host names
-	Option string // an option that may follow the arguments, or ""
-}
-
-// Verbs lists the verbs.
-func Verbs() []string {
-	names := make([]string, len(operation.Table))
-	for i, op := range operation.Table {
-		names[i] = op.Verb
-	}
-	return names
-}
-
-// SignatureOf returns how a verb is called; ok is false for an unknown verb.
-func SignatureOf(verb string) (s Signature, ok bool) {
-	op := operation.Of(verb)
-	minArgs, maxArgs := op.Arity()
-	return Signature{Verb: op.Verb, Args: op.Args, Least: minArgs, Most: maxArgs, Hosts: op.Hosts(), Option: op.Option}, op.Verb != ""
-}
-
-// Help returns the verb's command, such as "host stop", and its help. If short is empty, the verb has no command of its own.
-func (s Signature) Help() (command, short, long, example string) {
-	op := operation.Of(s.Verb)
-	return op.Command, op.Short, op.Long, op.Example
-}
-
-func (s Signature) String() string {
-	text := s.Verb
-	if s.Args != "" {
-		text += " " + s.Args
-	}
-	if s.Option != "" {
-		text += " [" + s.Option + "]"
-	}
-	return text
-}
-
 // Check returns an error if the verb or its arguments are wrong. Hosts and backups need not
 // exist. Do and Server check every call, so an Estate may index Args as the verb defines them.
 func (c Call) Check() error {
-	s, ok := SignatureOf(c.Verb)
-	if !ok {
+	op := operation.Of(c.Verb)
+	if op.Verb == "" {
 		err := fmt.Errorf("unknown command %q", c.Verb)
-		if near := words.Nearest(c.Verb, Verbs()); len(near) > 0 {
+		if near := words.Nearest(c.Verb, operation.Verbs()); len(near) > 0 {
 			return hint.Add(err, "did you mean %s?", strings.Join(near, " or "))
 		}
-		return hint.Add(err, "the commands are %s", strings.Join(Verbs(), ", "))
+		return hint.Add(err, "the commands are %s", strings.Join(operation.Verbs(), ", "))
 	}
-	if err := s.check(c); err != nil {
-		return hint.Add(fmt.Errorf("%s: %w", c.Verb, err), "usage: %s", s)
+	if err := c.checkArguments(op); err != nil {
+		return hint.Add(fmt.Errorf("%s: %w", c.Verb, err), "usage: %s", op.Usage())
 	}
 	return nil
 }
 
-func (s Signature) check(c Call) error {
+func (c Call) checkArguments(op operation.Operation) error {
 	if err := operation.CheckLine([]string{c.By}); err != nil {
 		return fmt.Errorf("the caller's name %w", err)
 	}
@@ -160,29 +114,29 @@ func (s Signature) check(c Call) error {
 	if c.Option() {
 		args = args[:len(args)-1]
 	}
-	if len(args) < s.Least || len(args) > s.Most {
+	if minArgs, maxArgs := op.Arity(); len(args) < minArgs || len(args) > maxArgs {
 		return fmt.Errorf("got %s", words.Count(len(c.Args), "argument"))
 	}
 	for i, arg := range args {
 		switch {
-		case i < s.Hosts && !harness.ValidHostName(arg):
+		case i < op.Hosts() && !harness.ValidHostName(arg):
 			return fmt.Errorf("%q is not a host name: use lower-case letters, digits and -", arg)
 		case strings.Contains(arg, "\x00"):
 			return fmt.Errorf("argument %q contains a NUL character", arg)
-		case i == s.Hosts && arg == "":
+		case i == op.Hosts() && arg == "":
 			return errors.New("an argument is empty")
 		}
 	}
-	if check := operation.Of(s.Verb).Check; check != nil {
-		return check(args)
+	if op.Check != nil {
+		return op.Check(args)
 	}
 	return nil
 }
 
 // Option reports whether the call has its verb's option.
 func (c Call) Option() bool {
-	s, _ := SignatureOf(c.Verb)
-	return s.Option != "" && len(c.Args) > 0 && c.Args[len(c.Args)-1] == s.Option
+	option := operation.Of(c.Verb).Option
+	return option != "" && len(c.Args) > 0 && c.Args[len(c.Args)-1] == option
 }
 
 // FormatMode writes a file's permissions as Put takes them.

@@ -47,6 +47,24 @@ func Of(verb string) Operation {
 	return Operation{}
 }
 
+// Verbs lists the verbs of Table.
+func Verbs() []string {
+	verbs := make([]string, len(Table))
+	for i, op := range Table {
+		verbs[i] = op.Verb
+	}
+	return verbs
+}
+
+// Usage returns the verb with its arguments and its option.
+func (op Operation) Usage() string {
+	text := strings.TrimSpace(op.Verb + " " + op.Args)
+	if op.Option != "" {
+		text += " [" + op.Option + "]"
+	}
+	return text
+}
+
 // Arity returns the least and the greatest number of arguments.
 func (op Operation) Arity() (minArgs, maxArgs int) {
 	maxArgs = len(strings.Fields(op.Args))

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // encode is a frame as it goes over the connection.
@@ -60,7 +61,7 @@ func FuzzCall(f *testing.F) {
 	f.Add(encode(kindEnd, `{"code":`))
 	f.Add(encode(kindInput, "what only a caller says"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		var out Clip
+		var out clip.Clip
 		in := strings.NewReader("some input")
 		_, err := Call(t.Context(), far(t, text), harness.Streams{In: in, Out: &out, Err: &out})
 		if err == nil && !bytes.Contains(text, []byte{byte(kindEnd)}) {

@@ -1,4 +1,4 @@
-package cli
+package drift
 
 import (
 	"fmt"
@@ -6,24 +6,24 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// diffSections lists the findings of a comparison.
-func diffSections(diff drill.ClusterDiff) string {
-	return diffSection("notes", diff.Notes) +
-		diffSection("your own edits, which drills use but the nodes do not have", diff.Edits) +
-		diffSection("updated", diff.Updated) +
-		diffSection("differences", diff.Differences) +
-		diffSection("not read", diff.Unread)
+// Sections lists the findings of a comparison.
+func Sections(diff clusterimport.Report) string {
+	return section("notes", diff.Notes) +
+		section("your own edits, which drills use but the nodes do not have", diff.Edits) +
+		section("updated", diff.Updated) +
+		section("differences", diff.Differences) +
+		section("not read", diff.Unread)
 }
 
-func diffSection(title string, findings []drill.DiffFinding) string {
+func section(title string, findings []clusterimport.Finding) string {
 	if len(findings) == 0 {
 		return ""
 	}
-	if slices.ContainsFunc(findings, func(f drill.DiffFinding) bool { return len(f.Lines) > 0 }) {
+	if slices.ContainsFunc(findings, func(f clusterimport.Finding) bool { return len(f.Lines) > 0 }) {
 		title += " (- directory, + node)"
 	}
 
@@ -39,9 +39,11 @@ func diffSection(title string, findings []drill.DiffFinding) string {
 }
 
 // joinHostsOf combines the findings that differ only in their host.
-func joinHostsOf(findings []drill.DiffFinding) (joined []drill.DiffFinding) {
+func joinHostsOf(findings []clusterimport.Finding) (joined []clusterimport.Finding) {
 	for _, f := range findings {
-		at := slices.IndexFunc(joined, func(other drill.DiffFinding) bool { return other.Text == f.Text && slices.Equal(other.Lines, f.Lines) })
+		at := slices.IndexFunc(joined, func(other clusterimport.Finding) bool {
+			return other.Text == f.Text && slices.Equal(other.Lines, f.Lines)
+		})
 		if at < 0 {
 			joined = append(joined, f)
 		} else {
@@ -51,10 +53,10 @@ func joinHostsOf(findings []drill.DiffFinding) (joined []drill.DiffFinding) {
 	return joined
 }
 
-// diffSummary returns the verdict, and each piece of advice once.
-func diffSummary(dir string, diff drill.ClusterDiff) string {
+// Summary returns the verdict, and each piece of advice once.
+func Summary(dir string, diff clusterimport.Report) string {
 	var summary string
-	switch verdict := diffVerdict(diff); {
+	switch verdict := verdictOf(diff); {
 	case verdict == results.DiffChanged:
 		summary = fmt.Sprintf("CHANGED  %s between %s and its nodes", words.Count(len(diff.Differences), "difference"), dir)
 	case verdict == results.DiffIncomplete:

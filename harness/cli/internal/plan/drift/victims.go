@@ -1,73 +1,82 @@
-package cli
+package drift
 
 import (
 	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/clusterimport"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
+
+// Review examines a plan after a comparison of its cluster directory with the nodes.
+type Review struct {
+	Plan   planfile.Plan // zero unless it uses the directory
+	Dir    string
+	Update bool // the directory was to be updated, so the plan may be edited too
+
+	Scenario func(name string) (harness.Scenario, error)
+	Warn     func(text string)
+}
 
 // firstHost is a name that every cluster accepts.
 const firstHost = "m1"
 
-// reviewVictims adds a finding for each victim of the plan that is not a member of the cluster. An update replaces a victim
+// Victims adds a finding for each victim of the plan that is not a member of the cluster. An update replaces a victim
 // that is only an example, as in a generated plan. Any other is the user's choice, and remains a difference.
-func (a *app) reviewVictims(o diffOptions, diff *drill.ClusterDiff) {
+func (r Review) Victims(diff *clusterimport.Report) {
 	var places []string // disasters can inherit one key
-	for _, d := range o.plan.Disasters {
+	for _, d := range r.Plan.Disasters {
 		setting := d.Settings["victim"]
-		var gone []string
-		for _, value := range setting.Values {
-			gone = append(gone, hostList(value)...)
-		}
-		gone = slices.DeleteFunc(gone, func(name string) bool { return name == eachVictim || a.acceptsVictim(o, d, name) })
-		if len(gone) == 0 || slices.Contains(places, setting.Place) || !a.acceptsVictim(o, d, firstHost) {
+		gone := slices.DeleteFunc(d.Settings.List("victim"), func(name string) bool { return name == option.EachVictim || r.acceptsVictim(d, name) })
+		if len(gone) == 0 || slices.Contains(places, setting.Place) || !r.acceptsVictim(d, firstHost) {
 			continue
 		}
 		places = append(places, setting.Place)
 
-		f := drill.DiffFinding{Text: fmt.Sprintf("%s: the cluster has no victim %s", setting.Place, words.And(gone))}
-		if o.diff.Update && handlesAnyVictim(o.plan, d) {
-			victim := cmp.Or(a.victimName(o, d, plannedVictims[d.Name]), a.victimName(o, d, firstHost))
-			err := o.plan.ReplaceValue(d, "victim", victim)
+		f := clusterimport.Finding{Text: fmt.Sprintf("%s: the cluster has no victim %s", setting.Place, words.And(gone))}
+		if r.Update && r.Plan.HandlesAnyVictim(d) {
+			victim := cmp.Or(r.victimName(d, generate.PlannedVictims[d.Name]), r.victimName(d, firstHost))
+			err := r.Plan.ReplaceValue(d, "victim", victim)
 			if err == nil {
 				f.Text += ", so it is now " + victim
 				diff.Updated = append(diff.Updated, f)
 				continue
 			}
-			a.console.WarnOnce(err.Error())
+			r.Warn(err.Error())
 		}
 		f.Advice = "name a current member in the plan; m1, m2 and so on stay valid when a host is replaced"
 		diff.Differences = append(diff.Differences, f)
 	}
 }
 
-func (a *app) acceptsVictim(o diffOptions, d planfile.Disaster, victim string) bool {
-	_, err := a.hostnamesWithVictim(o, d, victim)
+func (r Review) acceptsVictim(d planfile.Disaster, victim string) bool {
+	_, err := r.hostnamesWithVictim(d, victim)
 	return err == nil
 }
 
 // victimName returns the user's name of a host such as m1, or "" if that host cannot be the disaster's victim.
-func (a *app) victimName(o diffOptions, d planfile.Disaster, host string) string {
-	hostnames, _ := a.hostnamesWithVictim(o, d, host) // nil after an error
+func (r Review) victimName(d planfile.Disaster, host string) string {
+	hostnames, _ := r.hostnamesWithVictim(d, host) // nil after an error
 	return hostnames[host]
 }
 
 // hostnamesWithVictim maps the drill's host names to the user's. It returns an error if the disaster cannot have this victim.
-func (a *app) hostnamesWithVictim(o diffOptions, d planfile.Disaster, victim string) (map[string]string, error) {
-	sc, err := a.named(d.Name)
+func (r Review) hostnamesWithVictim(d planfile.Disaster, victim string) (map[string]string, error) {
+	sc, err := r.Scenario(d.Name)
 	if err != nil {
 		return nil, err
 	}
-	draft, err := emptyDraft(o.diff.Dir, nil)
+	draft, err := generate.Generator{}.EmptyDraft(r.Dir)
 	if err != nil {
 		return nil, err
 	}
-	options := optionsOfDraft(draft)
-	options.Victims = []string{victim}
+	options := drill.Options{Cluster: r.Dir, Kubernetes: draft.Kubernetes, Victims: []string{victim}}
 	_, hostnames, err := drill.VictimChoices(sc, options)
 	return hostnames, err
 }

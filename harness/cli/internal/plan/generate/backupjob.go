@@ -1,4 +1,4 @@
-package cli
+package generate
 
 import (
 	"errors"
@@ -8,20 +8,21 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/recovery"
 )
 
-// suppliedJob says what init has done about a cluster without `backup-job`.
-type suppliedJob struct {
-	files   []string // the new ones, by their paths from the plan's directory
-	warning string   // why there are none
+// SuppliedJob says what init has done about a cluster without `backup-job`.
+type SuppliedJob struct {
+	Files   []string // the new ones, by their paths from the plan's directory
+	Warning string   // why there are none
 }
 
-func noJobBecause(reason string) suppliedJob {
-	return suppliedJob{warning: "no backup job was added, because " + reason}
+func noJobBecause(reason string) SuppliedJob {
+	return SuppliedJob{Warning: "no backup job was added, because " + reason}
 }
 
 // jobOffer says whether a cluster can get the starter job. It is empty if the cluster has that job.
@@ -31,15 +32,18 @@ type jobOffer struct {
 	hasOwnJob bool
 }
 
-func (a *app) backupJobFor(dir *planfile.Directory, cluster string) (jobOffer, error) {
-	if slices.Contains(builtInClusters, cluster) {
+func (g Generator) backupJobFor(dir *planfile.Directory, cluster string) (jobOffer, error) {
+	if slices.Contains(layout.Builtins, cluster) {
 		return jobOffer{refusal: cluster + " is a built-in cluster; `firedrill init DIR --from HOSTS` adds one for your nodes"}, nil
 	}
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(a.cache))
-	if err != nil || facts.Job != "" {
-		return jobOffer{hasOwnJob: !facts.HasStarterJob()}, err
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Cache: g.Cache})
+	if err != nil {
+		return jobOffer{}, err
 	}
-	set, err := facts.Starters(recovery.StarterTemplates())
+	if facts.Job != nil {
+		return jobOffer{hasOwnJob: !facts.HasStarterJob()}, nil
+	}
+	set, err := starter.NewSet(recovery.StarterTemplates(), facts)
 	if err != nil {
 		return jobOffer{}, err
 	}
@@ -57,9 +61,9 @@ func (a *app) backupJobFor(dir *planfile.Directory, cluster string) (jobOffer, e
 	return jobOffer{add: set.AddBackupJob}, nil
 }
 
-// supplyBackupJob adds the starter job to a cluster's directory that shows no backups.
-func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job suppliedJob, err error) {
-	offer, err := a.backupJobFor(dir, cluster)
+// SupplyBackupJob adds the starter job to a cluster's directory that shows no backups.
+func (g Generator) SupplyBackupJob(dir *planfile.Directory, cluster string) (job SuppliedJob, err error) {
+	offer, err := g.backupJobFor(dir, cluster)
 	if offer.refusal != "" {
 		return noJobBecause(offer.refusal), nil
 	}
@@ -70,37 +74,33 @@ func (a *app) supplyBackupJob(dir *planfile.Directory, cluster string) (job supp
 	if err != nil {
 		return job, err
 	}
-	if err := errors.Join(a.checkRunbooksAbsent(dir), dir.CheckBackupFilesAbsent(), dir.CheckWorkflow(relative)); err != nil {
+	if err := errors.Join(g.CheckRunbooksAbsent(dir), dir.CheckBackupFilesAbsent(), dir.CheckWorkflow(relative)); err != nil {
 		return job, err
 	}
 
 	names, err := offer.add()
-	a.cache = new(drill.InputCache) // the cluster has changed
+	g.Cache.Clear() // the cluster has changed
 	if errors.Is(err, starter.ErrNoFit) {
 		return noJobBecause(err.Error() + "; to get one, correct that, delete the new files, and run init again"), nil
 	}
 	if err != nil {
 		return job, fmt.Errorf("add a backup job to %s: %w", cluster, err)
 	}
-	job.files = pathsIn(relative, names)
+	job.Files = PathsIn(relative, names)
 	return job, nil
 }
 
-// mentionIn adds to a later error of init that the cluster's directory has changed.
-func (j suppliedJob) mentionIn(err error, cluster string) error {
-	if len(j.files) == 0 {
+// MentionIn adds to a later error of init that the cluster's directory has changed.
+func (j SuppliedJob) MentionIn(err error, cluster string) error {
+	if len(j.Files) == 0 {
 		return err
 	}
 	return hint.Add(err, "a backup job was already added to %s and its cluster.yaml; the next init uses it", cluster)
 }
 
 // describeBackups fills in what a plan and its README say about the backups. The draft has the cluster's path from the plan.
-func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Kubernetes: draft.Kubernetes}.WithCache(a.cache))
-	if err != nil {
-		return err
-	}
-	set, err := facts.Starters(recovery.StarterTemplates())
+func (g Generator) describeBackups(draft *planfile.Draft, cluster string) error {
+	set, err := Starters(drill.Options{Cluster: cluster, Kubernetes: draft.Kubernetes, Cache: g.Cache})
 	if err != nil {
 		return err
 	}
@@ -117,9 +117,9 @@ func (a *app) describeBackups(draft *planfile.Draft, cluster string) error {
 
 const moreOnInstalling = "For S3 and for monitoring, read `firedrill help install-the-backup-job`."
 
-// howToInstall explains the starter job. An import or an earlier init may have put it into the cluster's directory.
-func howToInstall(draft planfile.Draft, job suppliedJob) string {
-	if len(job.files) == 0 {
+// HowToInstall explains the starter job. An import or an earlier init may have put it into the cluster's directory.
+func HowToInstall(draft planfile.Draft, job SuppliedJob) string {
+	if len(job.Files) == 0 {
 		return fmt.Sprintf("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
 			"Otherwise, fill in that file, and run: %s\n"+moreOnInstalling, draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 	}

@@ -1,31 +1,32 @@
-package cli
+package generate
 
 import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// draftPlan returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
+// Draft returns a plan with the starter runbooks that support the cluster. The warnings also explain why any runbook was
 // omitted.
-func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string, err error) {
-	draft, err = emptyDraft(cluster, a.cache)
+func (g Generator) Draft(cluster string) (draft planfile.Draft, warnings []string, err error) {
+	draft, err = g.EmptyDraft(cluster)
 	if err != nil {
 		return draft, nil, err
 	}
 
-	draft.StarterFiles, err = starter.Files(optionsOfDraft(draft).WithCache(a.cache))
+	set, err := Starters(g.options(draft))
 	if err != nil {
 		return draft, nil, err
 	}
+	draft.StarterFiles = set.Files()
 	for _, disaster := range starter.Disasters {
-		runbook, err := a.starterFor(draft, disaster)
+		runbook, err := g.RunbookFor(draft, disaster)
 		if errors.Is(err, starter.ErrNoFit) {
 			warnings = append(warnings, err.Error())
 			reason, _ := hint.Cut(err.Error())
@@ -36,7 +37,7 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 			return draft, nil, err
 		}
 		draft.Replacement = runbook.ClusterReplacement
-		if err := a.chooseDrills(draft, &runbook); err != nil {
+		if err := g.chooseDrills(draft, &runbook); err != nil {
 			return draft, nil, err
 		}
 		draft.Runbooks = append(draft.Runbooks, runbook)
@@ -45,35 +46,54 @@ func (a *app) draftPlan(cluster string) (draft planfile.Draft, warnings []string
 	return draft, warnings, nil
 }
 
-// checkRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.
-func (a *app) checkRunbooksAbsent(dir *planfile.Directory) error {
-	example, _, err := a.draftPlan(planfile.ExampleCluster)
+// DraftInto returns the whole plan for a cluster, to be written into a directory.
+func (g Generator) DraftInto(dir *planfile.Directory, cluster string) (draft planfile.Draft, warnings []string, err error) {
+	if draft, warnings, err = g.Draft(cluster); err != nil {
+		return draft, nil, err
+	}
+	refusals, err := g.omitRefused(&draft)
+	if err != nil {
+		return draft, nil, err
+	}
+	if !slices.Contains(layout.Builtins, cluster) {
+		if draft.Cluster, err = dir.PathToCluster(cluster); err != nil {
+			return draft, nil, err
+		}
+	}
+	err = g.describeBackups(&draft, cluster)
+	return draft, append(warnings, refusals...), err
+}
+
+// CheckRunbooksAbsent returns an error if a directory has a file with the path of a starter runbook.
+func (g Generator) CheckRunbooksAbsent(dir *planfile.Directory) error {
+	example, _, err := g.Draft(planfile.ExampleCluster)
 	if err != nil {
 		return err
 	}
 	return dir.CheckAbsent(slices.Sorted(maps.Keys(example.RunbookFiles()))...)
 }
 
-// emptyDraft returns a plan for a cluster, without runbooks.
-func emptyDraft(cluster string, cache *drill.InputCache) (planfile.Draft, error) {
-	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache))
+// EmptyDraft returns a plan for a cluster, without runbooks.
+func (g Generator) EmptyDraft(cluster string) (planfile.Draft, error) {
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Cache: g.Cache})
 	if err != nil {
 		return planfile.Draft{}, err
 	}
 	return planfile.Draft{
 		Cluster:        cluster,
-		HasEtcdVersion: namesEtcdRelease(cluster, cache),
+		HasEtcdVersion: planfile.NamesEtcdRelease(cluster, g.Cache),
 		HasSize:        facts.DatabaseBytes > 0,
-		HasBackupJob:   facts.Job != "",
-		Kubernetes:     strings.HasPrefix(facts.Job, "cronjob/"),
+		HasBackupJob:   facts.Job != nil,
+		Kubernetes:     facts.Job != nil && facts.Job.InKubernetes != nil,
 	}, nil
 }
 
-func (a *app) starterFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
-	runbook, err := starter.For(optionsOfDraft(draft).WithCache(a.cache), disaster)
+// RunbookFor returns the runbook of a disaster in a plan.
+func (g Generator) RunbookFor(draft planfile.Draft, disaster string) (planfile.Runbook, error) {
+	runbook, err := Starter(g.options(draft), disaster)
 	return planfile.Runbook{Disaster: disaster, Runbook: runbook}, err
 }
 
-func optionsOfDraft(draft planfile.Draft) drill.Options {
-	return drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes}
+func (g Generator) options(draft planfile.Draft) drill.Options {
+	return drill.Options{Cluster: draft.Cluster, Kubernetes: draft.Kubernetes, Cache: g.Cache}
 }

@@ -1,4 +1,4 @@
-package cli
+package generate
 
 import (
 	"errors"
@@ -10,24 +10,25 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 )
 
-// plannedReplacements are the kinds of replacement in a new plan. Each starter runbook also supports a prepared machine.
-var plannedReplacements = map[string][]harness.Replacement{
+// PlannedReplacements are the kinds of replacement in a new plan. Each starter runbook also supports a prepared machine.
+var PlannedReplacements = map[string][]harness.Replacement{
 	"quorum-lost": {harness.ReplacementPrepared, harness.ReplacementBooted, harness.ReplacementNone},
 	"member-lost": {harness.ReplacementBooted, harness.ReplacementNew},
 }
 
-// plannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. The plan has the
+// PlannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. The plan has the
 // user's names of these hosts.
-var plannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
+var PlannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
 
 // chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
-func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
+func (g Generator) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
 	if draft.Replacement == "" {
-		for _, kind := range plannedReplacements[runbook.Disaster] {
+		for _, kind := range PlannedReplacements[runbook.Disaster] {
 			if kind == harness.ReplacementBooted && runbook.Disaster == "quorum-lost" && runbook.RejoinsAtBoot {
 				const reason = "with initial-cluster-state=existing, an empty member rejoins a survivor before a runbook can act"
 				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
@@ -44,15 +45,15 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 		runbook.Input = append(runbook.Input, "yes") // asked only before an empty machine gets the files of its archive
 	}
 
-	victim, hasOneVictim := plannedVictims[runbook.Disaster]
+	victim, hasOneVictim := PlannedVictims[runbook.Disaster]
 	if !hasOneVictim {
 		return nil
 	}
-	sc, err := a.named(runbook.Disaster)
+	sc, err := g.Scenario(runbook.Disaster)
 	if err != nil {
 		return err
 	}
-	choices, hostnames, err := drill.VictimChoices(sc, optionsOfDraft(draft).WithCache(a.cache))
+	choices, hostnames, err := drill.VictimChoices(sc, g.options(draft))
 	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
 		runbook.Victim = hostnames[victim]
 	}
@@ -60,7 +61,7 @@ func (a *app) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) erro
 }
 
 // omitRefused removes the replacements and the disasters that a drill would refuse for the cluster, and returns a warning for each.
-func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) {
+func (g Generator) omitRefused(draft *planfile.Draft) (warnings []string, err error) {
 	dir, err := os.MkdirTemp("", "firedrill-starter-")
 	if err != nil {
 		return nil, err
@@ -76,11 +77,11 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 	var kept []planfile.Runbook
 	var omitted []planfile.Omission
 	for _, runbook := range draft.Runbooks {
-		disaster := starterDisaster(runbook.Disaster, path, runbook.Runbook)
+		disaster := StarterDisaster(runbook.Disaster, path, runbook.Runbook)
 
 		var accepted []harness.Replacement
 		for _, kind := range runbook.Replacements {
-			if reason := a.whyRefused(*draft, disaster, kind); reason != "" {
+			if reason := g.whyRefused(*draft, disaster, kind); reason != "" {
 				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
 			} else {
 				accepted = append(accepted, kind)
@@ -89,7 +90,7 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 		runbook.Replacements = accepted
 
 		if len(accepted) == 0 { // the cluster's default applies
-			if reason := a.whyRefused(*draft, disaster, ""); reason != "" {
+			if reason := g.whyRefused(*draft, disaster, ""); reason != "" {
 				omitted = append(omitted, planfile.Omission{Disaster: runbook.Disaster, Reason: reason})
 				warnings = append(warnings, runbook.Disaster+" cannot be drilled: "+reason)
 				continue
@@ -98,7 +99,7 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 		for _, refused := range runbook.Refused {
 			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
 		}
-		runbook.LosesBackupJob = a.losesBackupJob(*draft, runbook, disaster)
+		runbook.LosesBackupJob = g.losesBackupJob(*draft, runbook, disaster)
 		if runbook.LosesBackupJob {
 			warnings = append(warnings, runbook.Disaster+" can leave no host that takes backups, so the plan accepts the hazard backup-job-remains; "+
 				"run the backup job on every member to avoid it")
@@ -116,12 +117,12 @@ func (a *app) omitRefused(draft *planfile.Draft) (warnings []string, err error) 
 
 // whyRefused returns why a drill refuses a disaster with a replacement, or "". It tries all victims, because --victim and a game
 // day may choose any. It ignores problems of this machine, because the plan may run on another.
-func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind harness.Replacement) string {
-	options := optionsOfDraft(draft).WithCache(a.cache)
+func (g Generator) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind harness.Replacement) string {
+	options := g.options(draft)
 	options.Replacement = kind
-	jobs, err := a.runbookJobs(disaster, options, []string{eachVictim})
+	jobs, err := g.Jobs(disaster, options, []string{option.EachVictim})
 	for _, j := range jobs {
-		if err = a.validate(j.Scenario, j.Options); err != nil {
+		if err = g.Validate(j.Scenario, j.Options); err != nil {
 			break
 		}
 	}
@@ -132,13 +133,13 @@ func (a *app) whyRefused(draft planfile.Draft, disaster planfile.Disaster, kind 
 }
 
 // losesBackupJob reports whether a drill of a runbook, with any victim, ends without the hosts of the backup job.
-func (a *app) losesBackupJob(draft planfile.Draft, runbook planfile.Runbook, disaster planfile.Disaster) bool {
+func (g Generator) losesBackupJob(draft planfile.Draft, runbook planfile.Runbook, disaster planfile.Disaster) bool {
 	if !draft.HasBackupJob || !draft.HostsStayAway(runbook) {
 		return false
 	}
-	options := optionsOfDraft(draft).WithCache(a.cache)
+	options := g.options(draft)
 	options.Replacement = harness.ReplacementNone
-	jobs, _ := a.runbookJobs(disaster, options, []string{eachVictim}) // a refused drill has no hazards
+	jobs, _ := g.Jobs(disaster, options, []string{option.EachVictim}) // a refused drill has no hazards
 	return slices.ContainsFunc(jobs, func(j batch.Job) bool {
 		checks, _ := drill.Checks(j.Scenario, j.Options)
 		return slices.Contains(checks.Hazards, check.BackupJobRemains{}.Name())

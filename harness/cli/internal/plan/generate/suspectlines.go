@@ -1,15 +1,19 @@
-package cli
+package generate
 
 import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
-// secretsWarning lists the lines of a cluster directory that may contain secrets, or returns "". It shows none of their
+// SecretsWarning lists the lines of a cluster directory that may contain secrets, or returns "". It shows none of their
 // text, because the output may end up in a log.
-func secretsWarning(cluster string, cache *drill.InputCache) string {
-	facts, _ := drill.ReadCluster(drill.Options{Cluster: cluster}.WithCache(cache)) // drafting the plan reports the error
+func SecretsWarning(cluster string, cache *memo.Cache) string {
+	facts, err := drill.ReadCluster(drill.Options{Cluster: cluster, Cache: cache})
+	if err != nil { // drafting the plan reports it
+		return ""
+	}
 	places := facts.SuspectLines()
 	if len(places) == 0 {
 		return ""

@@ -1,4 +1,4 @@
-package cli
+package inputs
 
 import (
 	"cmp"
@@ -19,42 +19,48 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// planRun is a command that runs a part of a plan. The command stores its inputs with each result. status builds the same command
+// Run is a command that runs a part of a plan. The command stores its inputs with each result. status builds the same command
 // without flags, and compares the two.
-type planRun struct {
-	command  option.Commands // Test also stands for run
-	plan     planfile.Plan
-	settings planfile.Settings // the plan's keys for this command
-	flags    *pflag.FlagSet    // the values in use
+type Run struct {
+	Command  option.Commands // Test also stands for run
+	Plan     planfile.Plan
+	Settings planfile.Settings // the plan's keys for this command
+	Flags    *pflag.FlagSet    // the values in use
 }
 
-func drillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) planRun {
-	return planRun{option.Test, plan, d.Settings, flags}
+// DrillRun is a drill of a disaster.
+func DrillRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) Run {
+	return Run{Command: option.Test, Plan: plan, Settings: d.Settings, Flags: flags}
 }
 
-// runbookInputs are the inputs of a drill or a sweep. Their checksums are plain, and must be salted before they are stored.
-type runbookInputs struct {
-	status.Inputs
-	sources           sources
-	isOutdatedStarter bool
-	obstacles         func(drill.ClusterFacts) []string
+// OfRunbook are the inputs of a drill or a sweep. Their checksums are plain, and must be salted before they are stored.
+type OfRunbook struct {
+	reports.PlanInputs
+	Sources           Sources
+	IsOutdatedStarter bool
+	Project           runbook.Compared
 }
 
-// addInputs records the inputs of a drill that is about to start in its batch.
-func (a *app) addInputs(ctx context.Context, b *harness.Batch, r planRun) error {
-	inputs, err := r.runbookInputs(new(drill.InputCache))
+// Record records the inputs of a drill that is about to start in its batch.
+func (salting Salting) Record(ctx context.Context, b *harness.Batch, r Run) error {
+	inputs, err := r.ReadRunbook(new(memo.Cache))
 	if err != nil {
 		return err
 	}
-	setInputs(b, a.salterFor(ctx, r.plan, inputs.sources).inputs(inputs.PlanInputs))
+	SetInBatch(b, salting.For(ctx, r.Plan, inputs.Sources).Inputs(inputs.PlanInputs))
 	return nil
 }
 
-func setInputs(b *harness.Batch, inputs reports.PlanInputs) {
+// SetInBatch copies inputs into a batch.
+func SetInBatch(b *harness.Batch, inputs reports.PlanInputs) {
 	b.Cluster = inputs.Subject
 	b.Files = inputs.Files
 	b.RunbookSHA256 = inputs.Checksums[status.RunbookKey]
@@ -62,85 +68,81 @@ func setInputs(b *harness.Batch, inputs reports.PlanInputs) {
 	delete(b.Checksums, status.RunbookKey)
 }
 
-// isOfPlan reports whether the command has the plan's cluster and runbook.
-func (r planRun) isOfPlan() bool {
-	return r.settings["cluster"].Names(r.value("cluster")) && r.settings["runbook"].Names(r.value("runbook"))
+// IsOfPlan reports whether the command has the plan's cluster and runbook.
+func (r Run) IsOfPlan() bool {
+	return r.Settings["cluster"].Names(r.Value("cluster")) && r.Settings["runbook"].Names(r.Value("runbook"))
 }
 
-// subject returns the command's cluster as results store it.
-func (r planRun) subject() string { return r.plan.Relative(r.settings["cluster"], r.value("cluster")) }
+// Subject returns the command's cluster as results store it.
+func (r Run) Subject() string { return r.Plan.Relative(r.Settings["cluster"], r.Value("cluster")) }
 
-// omitsPlannedKey reports whether the command lacks one of the keys that are recorded from the plan instead of from flags.
-func (r planRun) omitsPlannedKey() bool {
-	excluded := append(r.values(planfile.Exclude), r.plan.Top.Value(planfile.Backups)) // the plan adds its backups by itself
+// OmitsPlannedKey reports whether the command lacks one of the keys that are recorded from the plan instead of from flags.
+func (r Run) OmitsPlannedKey() bool {
+	excluded := append(r.Values(planfile.Exclude), r.Plan.Top.Value(planfile.Backups)) // the plan adds its backups by itself
 	isCopied := func(planned string) bool {
-		return !slices.ContainsFunc(excluded, func(pattern string) bool { return fromWorkingDir(pattern) == fromWorkingDir(planned) })
+		return !slices.ContainsFunc(excluded, func(pattern string) bool { return planfile.FromWorkingDir(pattern) == planfile.FromWorkingDir(planned) })
 	}
 	isUnset := func(name string) bool {
-		f := r.flags.Lookup(name)
-		planned := r.settings.Value(name)
-		return option.Named(name).Is(option.OfMachine) && f != nil && planned != "" && planned != f.DefValue && len(r.values(name)) == 0
+		f := r.Flags.Lookup(name)
+		planned := r.Settings.Value(name)
+		return option.Named(name).Is(option.OfMachine) && f != nil && planned != "" && planned != f.DefValue && len(r.Values(name)) == 0
 	}
-	return slices.ContainsFunc(r.settings[planfile.Exclude].Values, isCopied) || slices.ContainsFunc(option.Recorded(r.command), isUnset)
+	return slices.ContainsFunc(r.Settings[planfile.Exclude].Values, isCopied) || slices.ContainsFunc(option.Recorded(r.Command), isUnset)
 }
 
-// runbookInputs reads the runbook's and the cluster's files.
-func (r planRun) runbookInputs(cache *drill.InputCache) (inputs runbookInputs, err error) {
+// ReadRunbook reads the runbook's and the cluster's files.
+func (r Run) ReadRunbook(cache *memo.Cache) (inputs OfRunbook, err error) {
 	o, err := r.drillOptions()
 	if err != nil {
 		return inputs, err
 	}
-	o = o.WithCache(cache)
-	sums, err := drill.ReadChecksums(o, r.plan.Path)
+	o.Cache = cache
+	sums, err := readChecksums(o, r.Plan.Path)
 	if err != nil {
 		return inputs, err
 	}
-	var runbooks []string
-	for _, d := range r.plan.Disasters {
-		runbooks = append(runbooks, d.Settings.Value("runbook"))
-	}
-	project, err := sums.Compared(runbooks, results.IsOutput)
+	project, err := sums.Compared(r.Plan.RunbookFiles(), results.IsOutput)
 	if err != nil {
 		return inputs, err
 	}
-	ofCluster, clusterFiles, err := drill.ClusterChecksums(o)
-	if err != nil {
-		return inputs, err
-	}
-	ofReleasedCluster, releasedClusterFiles, err := sums.ReleasedCluster()
+	ofCluster, clusterFiles, err := layout.Checksums(o.Cache, o.Cluster)
 	if err != nil {
 		return inputs, err
 	}
 
-	name := r.plan.Relative(r.settings["runbook"], o.RunbookName)
-	projectDir := r.plan.Relative(planfile.Setting{}, project.Dir)
-	inputs.isOutdatedStarter = sums.IsOutdatedStarter
-	inputs.obstacles = func(cluster drill.ClusterFacts) []string { return cluster.Obstacles(project) }
-	inputs.PlanInputs = r.inputsOfRunbook(name, sums.Runbook, r.checksumsOfKeys())
+	name := r.Plan.Relative(r.Settings["runbook"], o.RunbookName)
+	projectDir := r.Plan.Relative(planfile.Setting{}, project.Dir)
+	inputs.IsOutdatedStarter = sums.IsOutdatedStarter
+	inputs.Project = project
+	inputs.PlanInputs = r.inputsOfRunbook(name, sums.Runbook, r.ChecksumsOfKeys())
 	addFiles(&inputs.PlanInputs, status.UsedFilesKey, project.Files.Total(), projectDir, project.Files.Contents())
 	addFiles(&inputs.PlanInputs, status.ClusterKey, ofCluster, inputs.Subject, clusterFiles.Contents())
 
-	inputs.Released = r.inputsOfRunbook(name, sums.Runbook, r.releasedChecksumsOfKeys())
-	addFiles(&inputs.Released, status.UsedFilesKey, project.WithUnread.Total(), projectDir, project.WithUnread.Contents())
-	addFiles(&inputs.Released, status.ClusterKey, ofReleasedCluster, inputs.Subject, releasedClusterFiles.Contents())
-
-	inputs.sources = r.sourcesOfKeys()
-	inputs.sources.variables = withOutsideValues(r.values("env"), r.settings)
-	inputs.sources.hasSecretFlag = inputs.sources.hasSecretFlag || r.overridesWithSecret(o)
-	inputs.sources.options = plannedRunbook(r.settings).WithCache(cache)
-	inputs.sources.options.Runbook.MaskValues = r.command == option.Policy // as in sweepJob
-	inputs.sources.options.Cluster = o.Cluster
-	inputs.sources.addFiles(project.Dir, project.WithUnread.Names()...) // a document may show which value is a password
-	inputs.sources.addFiles(o.Cluster, clusterFiles.Names()...)
+	inputs.Sources = r.SourcesOfKeys()
+	inputs.Sources.variables = WithOutsideValues(r.Values("env"), r.Settings)
+	inputs.Sources.hasSecretFlag = inputs.Sources.hasSecretFlag || r.overridesWithSecret(o)
+	inputs.Sources.options = plannedRunbook(r.Settings)
+	inputs.Sources.options.Cache = cache
+	inputs.Sources.options.Runbook.MaskValues = r.Command == option.Policy // as in sweepJob
+	inputs.Sources.options.Cluster = o.Cluster
+	inputs.Sources.addFiles(project.Dir, project.WithUnread.Names()...) // a document may show which value is a password
+	inputs.Sources.addFiles(o.Cluster, clusterFiles.Names()...)
 	return inputs, nil
 }
 
+// readChecksums returns the checksums of the runbook in o.RunbookName, and of the files that a drill copies with it. The plan's own
+// file is left out.
+func readChecksums(o drill.Options, planFile string) (runbook.Checksums, error) {
+	omit := append([]string{o.Out}, runbook.WithMatches(o.NotCopied)...)
+	return runbook.ReadChecksums(o.Cache, o.RunbookName, o.Cluster, planFile, runbook.Options(o.Runbook), omit...)
+}
+
 // inputsOfRunbook adds a runbook's name and checksum to the checksums of the keys.
-func (r planRun) inputsOfRunbook(name, checksum string, ofKeys map[string]string) reports.PlanInputs {
+func (r Run) inputsOfRunbook(name, checksum string, ofKeys map[string]string) reports.PlanInputs {
 	ofKeys[status.RunbookKey] = checksum
-	ofKeys[status.RunbookNameKey] = checksumOf([]string{name})
+	ofKeys[status.RunbookNameKey] = ChecksumOf([]string{name})
 	return reports.PlanInputs{
-		Subject:   r.subject(),
+		Subject:   r.Subject(),
 		Checksums: ofKeys,
 		Files:     map[string]string{name: shortChecksum(checksum)},
 	}
@@ -159,85 +161,74 @@ func addFiles(inputs *reports.PlanInputs, key, total, dir string, contents map[s
 }
 
 // drillOptions returns the options that decide which files are copied, and where the runbook runs.
-func (r planRun) drillOptions() (o drill.Options, err error) {
-	runbook := ownRunbook{set: r.values("set"), sections: r.values("section"), run: drill.RunbookOptions{
-		Args: r.values("arg"), Input: r.values("input"), Env: r.settings["env"].Values, On: r.value("on"), Root: r.value("project-root"),
-	}}
-	o.Runbook, err = runbook.options()
-	o.RunbookName = r.value("runbook")
-	o.Cluster = r.value("cluster")
-	o.Out = r.value("out")
-	o.NotCopied = slices.Concat(r.settings[planfile.Exclude].Values, r.values(planfile.Exclude))
+func (r Run) drillOptions() (o drill.Options, err error) {
+	o.Runbook, err = option.CompleteRunbook(drill.RunbookOptions{
+		Args: r.Values("arg"), Input: r.Values("input"), Env: r.Settings["env"].Values, On: r.Value("on"), Root: r.Value("project-root"),
+	}, r.Values("set"), r.Values("section"))
+	o.RunbookName = r.Value("runbook")
+	o.Cluster = r.Value("cluster")
+	o.Out = r.Value("out")
+	o.NotCopied = slices.Concat(r.Settings[planfile.Exclude].Values, r.Values(planfile.Exclude))
 	return o, err
 }
 
-// checksumsOfKeys returns a checksum of each option that is set. Those that say how a runbook is started share one.
-func (r planRun) checksumsOfKeys() map[string]string {
-	return r.checksumsOf(option.Recorded(r.command), func(o option.Option) []string {
-		values := r.comparedValues(o)
-		if o.Is(option.Credential) { // each file adds a check, wherever it is
-			return slices.Repeat([]string{"a file"}, len(values))
-		}
-		return values
-	})
-}
-
-// releasedChecksumsOfKeys is checksumsOfKeys of the releases up to 2a8ddb1, with the exclusions and the paths of credentials.
-func (r planRun) releasedChecksumsOfKeys() map[string]string {
-	return r.checksumsOf(append(option.Recorded(r.command), planfile.Exclude), r.comparedValues)
-}
-
-func (r planRun) checksumsOf(keys []string, valuesOf func(option.Option) []string) map[string]string {
+// ChecksumsOfKeys returns a checksum of each option that is set. Those that say how a runbook is started share one.
+func (r Run) ChecksumsOfKeys() map[string]string {
 	checksums := map[string]string{}
 	var arguments []string
-	for _, name := range slices.Sorted(slices.Values(keys)) {
-		switch values := valuesOf(option.Named(name)); {
+	for _, name := range slices.Sorted(slices.Values(option.Recorded(r.Command))) {
+		o := option.Named(name)
+		values := r.comparedValues(o)
+		if o.Is(option.Credential) { // each file adds a check, wherever it is
+			values = slices.Repeat([]string{"a file"}, len(values))
+		}
+		switch {
 		case len(values) == 0:
-		case option.Named(name).Is(option.OfRunbook):
+		case o.Is(option.OfRunbook):
 			arguments = append(arguments, fmt.Sprintf("%s %q", name, values))
 		default:
-			checksums[name] = checksumOf(values)
+			checksums[name] = ChecksumOf(values)
 		}
 	}
-	if r.command == option.Rehearse {
+	if r.Command == option.Rehearse {
 		return checksums
 	}
 
-	checksums[status.ArgumentsKey] = checksumOf(arguments)
+	checksums[status.ArgumentsKey] = ChecksumOf(arguments)
 	return checksums
 }
 
 // comparedValues returns the values of an option in a form that is the same in every checkout, and has no secret from a flag.
-func (r planRun) comparedValues(o option.Option) []string {
-	setting, isInPlan := r.settings[o.Name]
-	if o.Is(option.OfMachine) || o.Name == planfile.Exclude { // what a flag excludes shows in the files
+func (r Run) comparedValues(o option.Option) []string {
+	setting, isInPlan := r.Settings[o.Name]
+	if o.Is(option.OfMachine) {
 		return setting.Written()
 	}
 
-	values := r.values(o.Name)
+	values := r.Values(o.Name)
 	switch {
-	case o.Name == "strict" && r.command == option.Rehearse: // it is on by default
-		if value := r.flags.Lookup(o.Name).Value.String(); isInPlan || value == "false" {
+	case o.Name == "strict" && r.Command == option.Rehearse: // it is on by default
+		if value := r.Flags.Lookup(o.Name).Value.String(); isInPlan || value == "false" {
 			return []string{value}
 		}
 		return nil
-	case o.Is(option.Supplement) && r.command == option.Rehearse && !isInPlan, len(values) == 0:
+	case o.Is(option.Supplement) && r.Command == option.Rehearse && !isInPlan, len(values) == 0:
 		return nil
 	case o.Name == "env":
 		return plannedVariables(values, setting.Values)
 	case o.Name == "input" && !slices.Equal(values, setting.Values):
 		return []string{"input is overridden"}
 	case (o.Name == "arg" || o.Name == "set") && !slices.Equal(values, setting.Values):
-		return drill.MaskArgs(r.value("runbook"), values)
+		return secrets.MaskArgs(r.Value("runbook"), values)
 	case o.Name == "user":
 		name, _, _ := strings.Cut(values[0], ":")
 		return []string{name}
 	case o.Name == "verify" && strings.Contains(values[0], "/"):
 		program, _ := os.ReadFile(values[0]) // the rehearsal reports a missing program
-		return []string{r.plan.Relative(setting, values[0]), string(program)}
+		return []string{r.Plan.Relative(setting, values[0]), string(program)}
 	case o.Is(option.Path):
 		for i, path := range values {
-			values[i] = r.plan.Relative(setting, path)
+			values[i] = r.Plan.Relative(setting, path)
 		}
 	case o.Is(option.Limit):
 		slices.Sort(values)
@@ -266,10 +257,10 @@ func plannedVariables(inUse, planned []string) (entries []string) {
 	return entries
 }
 
-// values returns a copy of a flag's values, or nil if it has its default.
-func (r planRun) values(name string) []string {
-	f := r.flags.Lookup(name)
-	if len(effectiveValues(f)) == 0 {
+// Values returns a copy of a flag's values, or nil if it has its default.
+func (r Run) Values(name string) []string {
+	f := r.Flags.Lookup(name)
+	if len(config.EffectiveValues(f)) == 0 {
 		return nil
 	}
 	values := config.Values(f)
@@ -279,11 +270,18 @@ func (r planRun) values(name string) []string {
 	return slices.Clone(values)
 }
 
-func (r planRun) value(name string) string { return cmp.Or(r.values(name)...) }
+// Value returns the first of Values.
+func (r Run) Value(name string) string { return cmp.Or(r.Values(name)...) }
 
-func checksumOf(values []string) string {
+// ChecksumOf returns the plain checksum of some values.
+func ChecksumOf(values []string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", values)))
 }
 
 // shortChecksum is long enough to name a changed file, and too short to confirm a guess of its content.
 func shortChecksum(text string) string { return fmt.Sprintf("%.2x", sha256.Sum256([]byte(text))) }
+
+// SweepRun is the sweep of a disaster.
+func SweepRun(plan planfile.Plan, d planfile.Disaster, flags *pflag.FlagSet) Run {
+	return Run{Command: option.Policy, Plan: plan, Settings: plan.SweepSettings(d), Flags: flags}
+}

@@ -1,8 +1,9 @@
-package cli
+package inputs
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -15,13 +16,15 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/salts"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
-// sources are the texts on which checksums depend, and which may have a secret.
-type sources struct {
+// Sources are the texts on which checksums depend, and which may have a secret.
+type Sources struct {
 	options drill.Options       // the runbook with the plan's values, and the cluster
 	files   map[string][]string // names by directory
 	values  []string            // of options
@@ -31,7 +34,7 @@ type sources struct {
 	hasSecretFlag bool
 }
 
-func (s *sources) addFiles(dir string, names ...string) {
+func (s *Sources) addFiles(dir string, names ...string) {
 	if s.files == nil {
 		s.files = map[string][]string{}
 	}
@@ -39,26 +42,27 @@ func (s *sources) addFiles(dir string, names ...string) {
 }
 
 // addFilesOf adds the files that a drill with these options copies. The drill itself reports those that it cannot read.
-func (s *sources) addFilesOf(o drill.Options, plan planfile.Plan) {
-	if sums, err := drill.ReadChecksums(o, plan.Path); err == nil {
-		project, _ := sums.Compared(runbookFilesOf(plan), results.IsOutput)
+func (s *Sources) addFilesOf(o drill.Options, plan planfile.Plan) {
+	if sums, err := readChecksums(o, plan.Path); err == nil {
+		project, _ := sums.Compared(plan.RunbookFiles(), results.IsOutput)
 		s.addFiles(project.Dir, project.WithUnread.Names()...)
 	}
-	_, ofCluster, _ := drill.ClusterChecksums(o)
+	_, ofCluster, _ := layout.Checksums(o.Cache, o.Cluster)
 	s.addFiles(o.Cluster, ofCluster.Names()...)
 }
 
-func (s *sources) hasSecret() bool {
-	return s.hasUnknownVariable() || drill.InputsHaveSecret(s.options, s.files, s.values) || s.repeatsVariable()
+// HasSecret reports whether a drill would mask a part of the sources.
+func (s *Sources) HasSecret() bool {
+	return s.hasUnknownVariable() || secrets.InInputs(s.options, s.files, s.values) || s.repeatsVariable()
 }
 
 // hasUnknownVariable reports whether this command lacks the value of a variable. Any input may repeat that value.
-func (s *sources) hasUnknownVariable() bool {
+func (s *Sources) hasUnknownVariable() bool {
 	return slices.ContainsFunc(s.variables, func(entry string) bool { return !strings.Contains(entry, "=") && os.Getenv(entry) == "" })
 }
 
 // repeatsVariable reports whether a file or an option has the value of a variable, which a drill may mask there.
-func (s *sources) repeatsVariable() bool {
+func (s *Sources) repeatsVariable() bool {
 	var given drill.RunbookOptions
 	for _, entry := range s.variables {
 		if !strings.Contains(entry, "=") {
@@ -70,15 +74,15 @@ func (s *sources) repeatsVariable() bool {
 		return false
 	}
 
-	repeats := func(text string) bool { return drill.MaskValues(text, given) != text }
-	return slices.ContainsFunc(s.values, repeats) || slices.ContainsFunc(s.paths(), func(path string) bool {
+	repeats := func(text string) bool { return secrets.MaskValues(text, given) != text }
+	return slices.ContainsFunc(s.values, repeats) || slices.ContainsFunc(s.Paths(), func(path string) bool {
 		text, _ := os.ReadFile(path) // an unreadable file has no checksum
 		return repeats(string(text))
 	})
 }
 
-// paths returns the files that exist.
-func (s *sources) paths() (paths []string) {
+// Paths returns the files that exist.
+func (s *Sources) Paths() (paths []string) {
 	if s.options.RunbookName != "" {
 		paths = append(paths, s.options.RunbookName)
 	}
@@ -87,32 +91,41 @@ func (s *sources) paths() (paths []string) {
 			paths = append(paths, filepath.Join(dir, name))
 		}
 	}
-	return slices.DeleteFunc(paths, func(path string) bool { return !exists(path) })
+	return slices.DeleteFunc(paths, func(path string) bool {
+		_, err := os.Stat(path)
+		return err != nil
+	})
 }
 
-// salter turns a plain checksum into the one that is stored.
-type salter func(checksum string) string
+// Salting chooses the salt of the checksums that a command stores.
+type Salting struct {
+	PrivateFile string            // has the user's private salt; "": there is no place for it
+	Warn        func(text string) // may get the same text again
+}
 
-// salterFor applies the rule of package salts. Only a command that stores a result may call it, because it may create a file.
-func (a *app) salterFor(ctx context.Context, plan planfile.Plan, s sources) salter {
+// Salter turns a plain checksum into the one that is stored.
+type Salter func(checksum string) string
+
+// For applies the rule of package salts. Only a command that stores a result may call it, because it may create a file.
+func (salting Salting) For(ctx context.Context, plan planfile.Plan, s Sources) Salter {
 	switch {
 	case s.hasSecretFlag:
-		return a.privateSalter()
-	case s.hasSecret():
-		reason := whyPrivate(ctx, plan, s.paths())
+		return salting.Private()
+	case s.HasSecret():
+		reason := WhyPrivate(ctx, plan, s.Paths())
 		if reason == "" {
 			break
 		}
 		if plan.Path != "" {
-			a.warnOfPrivateSalt(reason)
+			salting.Warn(fmt.Sprintf("a pass counts only on this machine, because its inputs have a password and %s; %s", reason, salts.Help))
 		}
-		return a.privateSalter()
+		return salting.Private()
 	}
 	return plan.Salt().Apply
 }
 
-// whyPrivate says why a plan's salt cannot protect a secret in the plan or in these files. It returns "" if it can.
-func whyPrivate(ctx context.Context, plan planfile.Plan, files []string) string {
+// WhyPrivate says why a plan's salt cannot protect a secret in the plan or in these files. It returns "" if it can.
+func WhyPrivate(ctx context.Context, plan planfile.Plan, files []string) string {
 	if plan.Salt().IsWeak() {
 		return "the plan has no `salt` of 16 or more random letters"
 	}
@@ -125,31 +138,24 @@ func whyPrivate(ctx context.Context, plan planfile.Plan, files []string) string 
 	return ""
 }
 
-func (a *app) warnOfPrivateSalt(reason string) {
-	a.privateWarning.Do(func() {
-		a.console.Say("warning: a pass counts only on this machine, because its inputs have a password and %s; %s", reason, salts.Help)
-	})
-}
-
-func (a *app) privateSalter() salter {
-	private, err := salts.EnsurePrivate(a.saltFile)
+// Private returns the salter of this user and machine.
+func (salting Salting) Private() Salter {
+	private, err := salts.EnsurePrivate(salting.PrivateFile)
 	if err != nil {
-		a.saltWarning.Do(func() {
-			a.console.Say("warning: this result will not count later, because its inputs have a password and no private salt can be stored: %v", err)
-		})
+		salting.Warn("this result will not count later, because its inputs have a password and no private salt can be stored: " + err.Error())
 	}
 	return private.Apply
 }
 
-// inputs returns a copy that can be stored.
-func (salt salter) inputs(plain reports.PlanInputs) reports.PlanInputs {
+// Inputs returns a copy that can be stored.
+func (salt Salter) Inputs(plain reports.PlanInputs) reports.PlanInputs {
 	stored := plain
 	stored.Checksums = salt.all(plain.Checksums)
 	stored.Files = salt.all(plain.Files)
 	return stored
 }
 
-func (salt salter) all(plain map[string]string) map[string]string {
+func (salt Salter) all(plain map[string]string) map[string]string {
 	stored := maps.Clone(plain)
 	for key, checksum := range plain {
 		if checksum != status.EmptyDir {
@@ -159,34 +165,34 @@ func (salt salter) all(plain map[string]string) map[string]string {
 	return stored
 }
 
-// storedDigest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
+// Digest returns a plan's digest for its results. It has a salt of its own, because it covers the keys of all disasters.
 // variables are the command's entries of --env whose values are not in the plan.
-func (a *app) storedDigest(ctx context.Context, plan planfile.Plan, variables []string) string {
-	var others sources // they only show which values are passwords, so they need not be committed
+func (salting Salting) Digest(ctx context.Context, cache *memo.Cache, plan planfile.Plan, variables []string) string {
+	var others Sources // they only show which values are passwords, so they need not be committed
 	hasSecret := false
 	for _, d := range plan.Disasters {
-		s := sources{options: plannedRunbook(d.Settings)}
-		s.variables = withOutsideValues(slices.Concat(d.Settings["env"].Values, variables), d.Settings)
+		s := Sources{options: plannedRunbook(d.Settings)}
+		s.variables = WithOutsideValues(slices.Concat(d.Settings["env"].Values, variables), d.Settings)
 		for _, key := range slices.Sorted(maps.Keys(d.Settings.For(option.Run))) {
 			s.values = append(s.values, d.Settings[key].Written()...)
 		}
-		hasSecret = hasSecret || s.hasSecret()
+		hasSecret = hasSecret || s.HasSecret()
 
-		others.options = drill.Options{Cluster: d.Settings.Value("cluster")}.WithCache(a.cache)
+		others.options = drill.Options{Cluster: d.Settings.Value("cluster"), Cache: cache}
 		copied := others.options
 		copied.RunbookName = s.options.RunbookName
 		copied.Runbook.Root = d.Settings.Value("project-root")
 		copied.NotCopied = d.Settings[planfile.Exclude].Values
 		others.addFilesOf(copied, plan)
 	}
-	if (hasSecret || others.hasSecret()) && whyPrivate(ctx, plan, nil) != "" {
-		return a.privateSalter()(plan.Digest())
+	if (hasSecret || others.HasSecret()) && WhyPrivate(ctx, plan, nil) != "" {
+		return salting.Private()(plan.Digest())
 	}
 	return plan.Salt().Apply(plan.Digest())
 }
 
-// withOutsideValues returns the entries of --env whose values are not in the plan. It omits a name that a later entry sets.
-func withOutsideValues(env []string, settings planfile.Settings) (outside []string) {
+// WithOutsideValues returns the entries of --env whose values are not in the plan. It omits a name that a later entry sets.
+func WithOutsideValues(env []string, settings planfile.Settings) (outside []string) {
 	for i, entry := range env {
 		isInPlan := strings.Contains(entry, "=") && slices.Contains(settings["env"].Values, entry)
 		isSetLater := slices.ContainsFunc(env[i+1:], func(later string) bool { return strings.HasPrefix(later, entry+"=") })
@@ -197,59 +203,45 @@ func withOutsideValues(env []string, settings planfile.Settings) (outside []stri
 	return outside
 }
 
-// sourcesOfSweep returns the sources of the runbook's checksum in a sweep that stores no inputs of a plan.
-func sourcesOfSweep(r policy.Runbook, plan planfile.Plan) sources {
-	s := sources{variables: withOutsideValues(r.Env, nil), values: r.Set, options: optionsOfSweep(r)}
-	if r.File != "" {
-		s.addFilesOf(s.options, plan)
-	}
-	return s
-}
-
-// optionsOfSweep returns the options that decide which files the drills of a sweep copy.
-func optionsOfSweep(r policy.Runbook) drill.Options {
-	return drill.Options{
-		RunbookName: r.File, Cluster: r.Cluster, NotCopied: r.Exclude,
-		Runbook: drill.RunbookOptions{Args: r.Arg, Input: r.Input, Root: r.ProjectRoot, MaskValues: true},
-	}
-}
-
-// storedClusterChecksum returns the checksum of a cluster's directory for a result, or "" if it cannot be read.
-func (a *app) storedClusterChecksum(ctx context.Context, plan planfile.Plan, dir string) string {
-	s := sources{options: drill.Options{Cluster: dir}.WithCache(new(drill.InputCache))}
-	checksum, files, _ := drill.ClusterChecksums(s.options) // without a checksum, the result is never current
+// ClusterChecksum returns the checksum of a cluster's directory for a result, or "" if it cannot be read.
+func (salting Salting) ClusterChecksum(ctx context.Context, plan planfile.Plan, dir string) string {
+	s := Sources{options: drill.Options{Cluster: dir, Cache: new(memo.Cache)}}
+	checksum, files, _ := layout.Checksums(s.options.Cache, s.options.Cluster) // without a checksum, the result is never current
 	s.addFiles(dir, files.Names()...)
-	return a.salterFor(ctx, plan, s)(checksum)
+	return salting.For(ctx, plan, s)(checksum)
 }
 
 // plannedRunbook returns a runbook with the values that a plan passes to it. No checksum depends on a secret in their flags.
 func plannedRunbook(settings planfile.Settings) drill.Options {
-	runbook := ownRunbook{set: settings["set"].Values, run: drill.RunbookOptions{
+	options, _ := option.CompleteRunbook(drill.RunbookOptions{ // the command reports an invalid value
 		Args: settings["arg"].Values, Input: settings["input"].Values, Env: settings["env"].Values,
-	}}
-	options, _ := runbook.options() // the command reports an invalid value
+	}, settings["set"].Values, nil)
 	return drill.Options{RunbookName: settings.Value("runbook"), Runbook: options}
 }
 
-// sourcesOfKeys returns the sources of checksumsOfKeys.
-func (r planRun) sourcesOfKeys() (s sources) {
-	for _, name := range option.Recorded(r.command) {
+// SourcesOfKeys returns the sources of ChecksumsOfKeys.
+func (r Run) SourcesOfKeys() (s Sources) {
+	for _, name := range option.Recorded(r.Command) {
 		values := r.comparedValues(option.Named(name))
 		if name == "verify" && len(values) > 1 { // the second is the text of a program
-			s.addFiles(filepath.Dir(r.value(name)), filepath.Base(r.value(name)))
+			s.addFiles(filepath.Dir(r.Value(name)), filepath.Base(r.Value(name)))
 			continue
 		}
 		s.values = append(s.values, values...)
-		ofFlags := except(values, r.settings[name].Values)
-		s.hasSecretFlag = s.hasSecretFlag || drill.InputsHaveSecret(drill.Options{}, nil, ofFlags)
+		ofFlags := except(values, r.Settings[name].Values)
+		s.hasSecretFlag = s.hasSecretFlag || secrets.InInputs(drill.Options{}, nil, ofFlags)
 	}
 	return s
 }
 
 // overridesWithSecret reports whether a flag gives the runbook a secret that is not in the plan. A file may repeat it.
-func (r planRun) overridesWithSecret(o drill.Options) bool {
-	isOverridden := func(name string) bool { return !slices.Equal(r.values(name), r.settings[name].Values) }
-	o.Runbook.Env = nil // see sources.variables
+func (r Run) overridesWithSecret(o drill.Options) bool {
+	isOverridden := func(name string) bool { return !slices.Equal(r.Values(name), r.Settings[name].Values) }
+	o.Runbook.Env = nil // see Sources.variables
 	ofFlags := drill.Options{RunbookName: o.RunbookName, Runbook: o.Runbook}
-	return slices.ContainsFunc([]string{"arg", "input", "set"}, isOverridden) && drill.InputsHaveSecret(ofFlags, nil, nil)
+	return slices.ContainsFunc([]string{"arg", "input", "set"}, isOverridden) && secrets.InInputs(ofFlags, nil, nil)
+}
+
+func except(all, these []string) []string {
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool { return slices.Contains(these, name) })
 }

@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/starter"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
 
 //go:embed example

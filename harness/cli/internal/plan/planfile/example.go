@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
-	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 // ExampleCluster is the built-in cluster of the example.
@@ -43,7 +43,7 @@ func (d *Directory) WriteExample(ctx context.Context, draft Draft) (names []stri
 
 // writeCluster writes a built-in cluster. Its nodes run the etcd in firedrill, so that the example needs no download.
 func writeCluster(dir string) error {
-	if err := drill.WriteCluster(dir, ExampleCluster); err != nil {
+	if err := layout.Write(dir, ExampleCluster); err != nil {
 		return err
 	}
 	file, err := os.OpenFile(filepath.Join(dir, "cluster.yaml"), os.O_WRONLY|os.O_APPEND, 0)

@@ -57,17 +57,17 @@ func (p Plan) missingDrills(wanted Disaster) (names []string) {
 	}
 	have := p.Disasters[at].Settings
 
-	replacements := have.list("replacement")
+	replacements := have.List("replacement")
 	if len(replacements) == 0 {
 		replacements = []string{string(harness.ReplacementPrepared)}
 	}
-	for _, kind := range wanted.Settings.list("replacement") {
+	for _, kind := range wanted.Settings.List("replacement") {
 		if !slices.Contains(replacements, kind) {
 			names = append(names, title+", "+kind+" replacement")
 		}
 	}
-	complications := have.list(Complication)
-	for _, complication := range wanted.Settings.list(Complication) {
+	complications := have.List(Complication)
+	for _, complication := range wanted.Settings.List(Complication) {
 		if !slices.Contains(complications, complication) && !slices.Contains(complications, "all") {
 			names = append(names, title+" with "+complication)
 		}
@@ -78,7 +78,7 @@ func (p Plan) missingDrills(wanted Disaster) (names []string) {
 	return names
 }
 
-// list returns the values of a key that also accepts commas between them.
-func (s Settings) list(key string) []string {
+// List returns the values of a key that also accepts commas between them.
+func (s Settings) List(key string) []string {
 	return strings.Fields(strings.ReplaceAll(strings.Join(s[key].Values, " "), ",", " "))
 }

@@ -3,6 +3,7 @@ package planfile
 import (
 	"cmp"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -41,4 +42,11 @@ func (p Plan) Relative(s Setting, path string) string {
 		return path
 	}
 	return relative
+}
+
+// FromWorkingDir returns a path relative to the working directory.
+func FromWorkingDir(path string) string {
+	dir, _ := os.Getwd()
+	relative, _ := filepath.Rel(dir, path) // empty if the path is relative already
+	return cmp.Or(relative, filepath.Clean(path))
 }

@@ -95,7 +95,7 @@ func (s *Status) hasPrivateRun() bool {
 	})
 }
 
-func (p *Plan) assessDrill(planned reports.Report, today Inputs, run *results.Run, needsRetention bool) Row {
+func (p *Plan) assessDrill(planned reports.Report, today reports.PlanInputs, run *results.Run, needsRetention bool) Row {
 	row := rowOf("", run)
 	r := run.Drill
 	limits, _ := p.limitsOf(&planned)

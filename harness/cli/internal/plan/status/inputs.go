@@ -24,31 +24,19 @@ const (
 // counts. A run that had it may have needed it.
 const EmptyDir = "directory"
 
-// Inputs are today's inputs of a command.
-type Inputs struct {
-	reports.PlanInputs
-	// Released are the same inputs as the releases up to 2a8ddb1 have stored them. They also cover what cannot affect a result.
-	Released reports.PlanInputs
-}
-
-// Same reports whether a stored checksum is of today's input, in either form.
-func (in Inputs) Same(known salts.Known, key, stored string) bool {
-	return known.Same(stored, in.Checksums[key]) || (stored != "" && known.Same(stored, in.Released.Checksums[key]))
-}
-
-// differingKeys returns the sorted keys whose checksums are known to differ from both forms of today's. A key may be absent.
-func differingKeys(known salts.Known, stored, today, released map[string]string) []string {
+// differingKeys returns the sorted keys whose checksums are known to differ from today's. A key may be absent.
+func differingKeys(known salts.Known, stored, today map[string]string) []string {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(stored)), maps.Keys(today))
 	slices.Sort(keys)
 	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool {
-		return !known.Differs(stored[key], today[key]) || (stored[key] != "" && !known.Differs(stored[key], released[key]))
+		return !known.Differs(stored[key], today[key])
 	})
 }
 
 // compare records the inputs of a command's run that differ from today's.
-func (r *Row) compare(command option.Commands, known salts.Known, stored reports.PlanInputs, today Inputs) {
+func (r *Row) compare(command option.Commands, known salts.Known, stored, today reports.PlanInputs) {
 	r.isForeign = slices.ContainsFunc(slices.Collect(maps.Values(stored.Checksums)), known.IsForeign)
-	for _, key := range differingKeys(known, stored.Checksums, today.Checksums, today.Released.Checksums) {
+	for _, key := range differingKeys(known, stored.Checksums, today.Checksums) {
 		if isOfFiles(key) || option.Exemption(command, key) == "" {
 			r.Changes = append(r.Changes, key)
 		}
@@ -59,7 +47,7 @@ func (r *Row) compare(command option.Commands, known salts.Known, stored reports
 		}
 	}
 	if stored.Files != nil && slices.ContainsFunc(r.Changes, isOfFiles) {
-		r.ChangedFiles = slices.DeleteFunc(differingKeys(known, stored.Files, today.Files, today.Released.Files), func(name string) bool {
+		r.ChangedFiles = slices.DeleteFunc(differingKeys(known, stored.Files, today.Files), func(name string) bool {
 			return stored.Files[name] == "" && today.Files[name] == EmptyDir
 		})
 	}

@@ -36,7 +36,7 @@ type Plan struct {
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report
-	Inputs         []Inputs                     // of each of Drills
+	Inputs         []reports.PlanInputs         // of each of Drills
 	Limits         []Limits                     // of each of Drills
 	IsPrivate      []func(context.Context) bool // whether each of Drills needs the private salt; it searches the inputs
 	RetentionDrill string                       // as in harness.Batch
@@ -55,7 +55,7 @@ type Plan struct {
 	HasSizes    bool        // the plan states the sizes
 	HasOwnData  bool        // it measures a snapshot of the user's
 	RTO         time.Duration
-	SweepInputs Inputs
+	SweepInputs reports.PlanInputs
 
 	hasRehearsedSize bool // Size is that of the rehearsed backup
 }
@@ -75,7 +75,7 @@ type Limits struct {
 
 // Rehearsal is what `firedrill rehearse` would use without any flag.
 type Rehearsal struct {
-	Inputs      Inputs
+	Inputs      reports.PlanInputs
 	Limits      reports.RehearsalLimits
 	Members     int
 	EtcdVersion string // "": an image or a directory supplies etcd
@@ -125,7 +125,7 @@ func (p *Plan) isCurrentCluster(checksum string) bool {
 	if len(p.Inputs) == 0 {
 		return checksum != "" && p.Salts.Same(checksum, p.ClusterChecksum)
 	}
-	return p.Inputs[0].Same(p.Salts, ClusterKey, checksum)
+	return p.Salts.Same(checksum, p.Inputs[0].Checksums[ClusterKey])
 }
 
 // limitsOf returns the limits of the planned drills with a run's victims, or else of the first one of its disaster.

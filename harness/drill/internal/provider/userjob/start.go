@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -71,7 +71,7 @@ func (h jobHost) sh(ctx context.Context, script string, args ...string) (output 
 
 // shKeeping is sh, and keeps limit bytes of each end of the output.
 func (h jobHost) shKeeping(ctx context.Context, limit int, script string, args ...string) (output string, code int, err error) {
-	printed := &relay.Clip{Most: limit}
+	printed := &clip.Clip{Most: limit}
 	code, err = h.machine.Exec(ctx, append([]string{"/bin/sh", "-c", script, "sh"}, args...), harness.Streams{Out: printed, Err: printed})
 	text, _ := printed.Kept()
 	return string(text), code, err

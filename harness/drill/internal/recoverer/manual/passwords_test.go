@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // session is a manual recovery whose steps a test reports.
@@ -39,7 +39,7 @@ func (s session) step(kind realstep.Kind, command string, result realstep.Result
 
 func (s session) prints(text string) {
 	log := &outputLog{recovery: s.recovery, by: "restore.sh"}
-	_, _ = io.WriteString(log.stream("", &relay.Clip{}), text)
+	_, _ = io.WriteString(log.stream("", &clip.Clip{}), text)
 	log.end()
 }
 

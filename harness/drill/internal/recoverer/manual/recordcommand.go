@@ -18,9 +18,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/derived"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -79,8 +79,8 @@ func (a HostAPI) Do(ctx context.Context, c bastion.Call, s harness.Streams) (cod
 		a.recovery.Observer.StepBegins(c, step)
 	}
 	recordEffects := a.recovery.trackEffects(ctx, step, reported.Kind)
-	out := relay.Clip{Most: maxOutputKept}
-	errOut := relay.Clip{Most: maxOutputKept}
+	out := clip.Clip{Most: maxOutputKept}
+	errOut := clip.Clip{Most: maxOutputKept}
 	outKept := a.site.Backups.Store.Secrets.Writer(&out)
 	errKept := a.site.Backups.Store.Secrets.Writer(&errOut)
 	fed := &input{from: s.In}

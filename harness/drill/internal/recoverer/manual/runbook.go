@@ -14,8 +14,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // runbook is a recovery by a program of the user's own.
@@ -43,7 +43,7 @@ func NewRunbook(ctx context.Context, p *recoverer.Procedure) recoverer.Hooks {
 
 // Printer returns a writer for the output of a runbook on a host, or on the workstation if host is "". The timeline gets its
 // lines, and keep gets all of it.
-type Printer func(host string, keep *relay.Clip) io.Writer
+type Printer func(host string, keep *clip.Clip) io.Writer
 
 // RunbookHooks returns the recovery by a runbook that does not run on this machine. run runs it once. Its error wraps
 // context.Canceled if it ended the runbook because the drill refused a step.
@@ -116,7 +116,7 @@ func (r *runbook) program(ctx context.Context, path string) (out harness.Output,
 	cutOff := func() error { return errors.Join(server.Close(), <-served) }
 
 	told := &outputLog{recovery: r.recovery, by: by}
-	var stdout, stderr relay.Clip
+	var stdout, stderr clip.Clip
 	code, left, err := r.recovery.Desk().RunAndLeave(ctx, operator.Program{
 		Path: path, Unseen: r.hidden, Env: r.recovery.Desk().Environment(withoutPathsTo(r.recorder.Dir, os.Environ()), r.known),
 		Streams: harness.Streams{Out: told.stream("", &stdout), Err: told.stream("", &stderr)},

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // Limits on the runbook output that is streamed to the timeline. If output is omitted, the transcript also gets its beginning
@@ -43,7 +43,7 @@ func (u untilOver) Write(p []byte) (int, error) {
 	return u.to.redacted.Write(p)
 }
 
-func (l *outputLog) stream(host string, keep *relay.Clip) io.Writer {
+func (l *outputLog) stream(host string, keep *clip.Clip) io.Writer {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	s := &lineStream{of: l, host: host, keep: keep}
@@ -58,7 +58,7 @@ type lineStream struct {
 	host string // on which the program runs; "": the operator's machine
 	// redacted wraps this stream, and removes secrets before anything is truncated or stored.
 	redacted io.WriteCloser
-	keep     *relay.Clip
+	keep     *clip.Clip
 	part     []byte // the current incomplete line
 	cut      bool   // part was truncated
 }

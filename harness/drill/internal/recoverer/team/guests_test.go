@@ -7,10 +7,11 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
 )
 
 func TestEveryOperationIsOpenOrClosedToGuests(t *testing.T) {
-	for _, verb := range bastion.Verbs() {
+	for _, verb := range operation.Verbs() {
 		if _, decided := openToGuests[verb]; !decided {
 			t.Errorf("operation %s has no entry in openToGuests: decide whether a remote player may call it", verb)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // capturePanes prints the end of each pane of tmux, with wrapped lines joined, and a form feed after it.
@@ -19,7 +19,7 @@ const maxPanesBytes = 256 << 10
 func (w *atWorkstation) panes(ctx context.Context) []string {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
-	out := relay.Clip{Most: maxPanesBytes}
+	out := clip.Clip{Most: maxPanesBytes}
 	_, err := w.workstation.Exec(ctx, nobody, []string{"sh", "-c", capturePanes}, harness.Streams{Out: &out, Err: io.Discard})
 	if err != nil {
 		return nil

@@ -5,13 +5,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 )
 
 // executedCommand is a command of a script, with its own output.
 type executedCommand struct {
 	event     event
-	printed   *relay.Clip
+	printed   *clip.Clip
 	failed    bool // the next command found a status other than 0
 	ownStatus int  // which "!" does not invert
 }
@@ -23,7 +23,7 @@ type recent []executedCommand
 const maxRecent = 64
 
 func (r recent) with(e event) recent {
-	return append(r[max(0, len(r)-maxRecent+1):], executedCommand{event: e, printed: &relay.Clip{Most: maxEvent}})
+	return append(r[max(0, len(r)-maxRecent+1):], executedCommand{event: e, printed: &clip.Clip{Most: maxEvent}})
 }
 
 // noteStatus records the own status of the last command, if that is e.

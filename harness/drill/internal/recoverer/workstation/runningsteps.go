@@ -10,8 +10,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/clip"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
 // runningStep is a command whose status is not known yet.
@@ -19,7 +19,7 @@ type runningStep struct {
 	event    event
 	position int // in its pipeline, from 0
 	atExit   *exitStatus
-	printed  *relay.Clip
+	printed  *clip.Clip
 	end      func(*realstep.Result)
 }
 

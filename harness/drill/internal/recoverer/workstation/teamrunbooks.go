@@ -12,9 +12,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -66,7 +66,7 @@ func (all TeamRunbooks) Command(s *site.Site, cluster *layout.Cluster, rb *runbo
 	}
 	var command strings.Builder
 	command.WriteString(words.Quote(path.Join(all.directoryOf(rb), rb.Name)))
-	for _, arg := range bastion.Masked(args) {
+	for _, arg := range password.MaskArgs(args) {
 		command.WriteString(" " + words.Quote(arg))
 	}
 

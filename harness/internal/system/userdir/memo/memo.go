@@ -32,6 +32,16 @@ func Get[T any](c *Cache, subject string, inputs any, compute func() (T, error))
 	return result, err
 }
 
+// Clear forgets all results.
+func (c *Cache) Clear() {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries = nil
+}
+
 // Count returns how many results were computed for a subject. It is for firedrill's own tests.
 func (c *Cache) Count(subject string) int { return len(c.entriesOf(subject)) }
 

@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -25,9 +26,8 @@ type Options struct {
 
 // Limits.
 const (
-	DefaultMaxBytes = 32 << 30
-	maxLayers       = 8
-	maxWindow       = 128 << 20 // the largest decompression window: `zstd --long` needs this much, and `xz -9` half
+	maxLayers = 8
+	maxWindow = 128 << 20 // the largest decompression window: `zstd --long` needs this much, and `xz -9` half
 )
 
 // Kind is the type of a file's innermost content.
@@ -78,7 +78,7 @@ func VerifyDelta(ctx context.Context, r io.Reader, o Options) error {
 // a second time if an archive has a snapshot after the database of a data directory. The result's Problem is a
 // dataset.ErrDamaged only if the file itself is damaged.
 func Extract(ctx context.Context, r io.Reader, o Options, want Kind, take func(r io.Reader, head []byte) error) Identity {
-	o.MaxBytes = cmp.Or(o.MaxBytes, DefaultMaxBytes)
+	o.MaxBytes = cmp.Or(o.MaxBytes, dbsize.DefaultMaxUnpacked)
 	keys, err := readKeys(o.AgeIdentity)
 	if err != nil {
 		return Identity{Problem: err}
