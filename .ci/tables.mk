@@ -13,7 +13,7 @@ PARALLEL = $(CORES)
 $(TABLES)/catalogue/container/%.json: PARALLEL = $$((($(CORES) + 1) / 2))
 $(TABLES)/interruptions/%.json: PARALLEL = $$((2 * $(CORES)))
 
-# $(call drills,ARGUMENTS) runs drills, and writes their reports to the target. Drills that did not hold count too. Only a
+# $(call drills,ARGUMENTS) runs drills, and writes their reports to the target. Drills that did not pass count too. Only a
 # failure of firedrill itself (exit code 3) stops it.
 define drills
 @mkdir -p $(@D)
@@ -52,7 +52,7 @@ interruptions: $(PROCEDURES:%=$(TABLES)/interruptions/%.json)
 $(TABLES)/interruptions/%.json: | build
 	$(call drills,$* --interrupt every-step --runtime process --rate 30 --writers 2 --within 45s)
 
-# The sample of a snapshot policy. Only a sweep that held replaces it.
+# The sample of a snapshot policy. Only a sweep that passed replaces it.
 policy-sample: build
 	@mkdir -p $(TABLES)
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \

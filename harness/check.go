@@ -18,9 +18,15 @@ const (
 
 var verdictNames = [...]string{"inconclusive", "held", "violated"}
 
+// String returns the verdict's value in JSON, CSV and metrics. Text for people uses [Verdict.Word].
 func (v Verdict) String() string { return verdictNames[v] }
 
-// MarshalText prints the verdict as reports spell it.
+// Word returns the verdict as people read it: "passed", "failed" or "inconclusive".
+func (v Verdict) Word() string {
+	return [...]string{Inconclusive: "inconclusive", Held: "passed", Violated: "failed"}[v]
+}
+
+// MarshalText returns the result of String.
 func (v Verdict) MarshalText() ([]byte, error) { return []byte(v.String()), nil }
 
 // UnmarshalText parses the output of MarshalText.

@@ -160,8 +160,8 @@ func playOnPages(ctx SpecContext, rt place) reports.Report {
 	wall.Shoot("drill-wall-recovered")
 	facilitator.Shoot("drill-facilitator-recovered")
 	wall.Do(browser.Fill("#by", "ann"), browser.Click("[data-ask=sure-done]"), browser.Click("#sure-done .danger"))
-	wall.ReadsWithin(recovered, ".outcome", "Held")
-	facilitator.ReadsWithin(recovered, ".outcome", "Held")
+	wall.ReadsWithin(recovered, ".outcome", "Passed")
+	facilitator.ReadsWithin(recovered, ".outcome", "Passed")
 	wall.Shoot("drill-wall-over")
 	facilitator.Do(browser.Click("form[action$=close] button"))
 

@@ -29,7 +29,7 @@ func expectNoLuck(report reports.Report) {
 func heldWith(texts ...string) func(reports.Report) {
 	return func(report reports.Report) {
 		expectHeld(report)
-		firstLines, _, _ := strings.Cut(render.Style{Brief: true}.Summary(report), "HELD")
+		firstLines, _, _ := strings.Cut(render.Style{Brief: true}.Summary(report), "PASSED")
 		for _, text := range texts {
 			Expect(strings.Join(strings.Fields(firstLines), " ")).To(ContainSubstring(text), "%s", explain(report))
 		}

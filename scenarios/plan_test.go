@@ -22,7 +22,7 @@ var _ = Describe("the example of firedrill init", func() {
 			return string(out)
 		}
 		firedrill("init")
-		const table = `(?is)data-lost, second time +\d+ +held.*data-lost with backup-damaged +\d+ +held.*member-lost \(m1 is lost\) +\d+ +held.*6 drills: 6 held`
+		const table = `(?is)data-lost, second time +\d+ +passed.*data-lost with backup-damaged +\d+ +passed.*member-lost \(m1 is lost\) +\d+ +passed.*6 drills: 6 passed`
 		out := firedrill("test", "data-lost", "quorum-lost", "member-lost", "quota-exceeded", // one disaster for each script
 			"--victim", "m1", "--replacement", "prepared", "--quiet", "--base-image", debian.BaseImage(GinkgoT()), "--junit", "junit.xml")
 		Expect(out).To(MatchRegexp(table))

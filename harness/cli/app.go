@@ -111,7 +111,7 @@ func (a *app) command() *cobra.Command {
 		Short: "fire drills for etcd",
 		Long: "firedrill starts an etcd cluster, breaks it, recovers it, and verifies the data.\n" +
 			"`firedrill help manual` lists the pages of the manual, and `firedrill help TOPIC` prints one.\n\n" +
-			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n\n" +
+			"Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 internal or usage error.\n\n" +
 			config.Help,
 		Example:       firstCommands,
 		Version:       version(),

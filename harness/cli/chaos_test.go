@@ -63,7 +63,7 @@ func TestASearchShowsItsShrunkViolationInEveryOutput(t *testing.T) {
 			t.Errorf("got a control character, or a flag of the search in the command:\n%s", text)
 		}
 	}
-	expectTexts(t, outputs[1], `<failure type="violated"`, `name="chaos with compact"`)
+	expectTexts(t, outputs[1], `<failure type="failed"`, `name="chaos with compact"`)
 }
 
 func TestShardsOfASearchAreMerged(t *testing.T) {

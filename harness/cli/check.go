@@ -21,7 +21,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Short: "show the result of the last command or of one drill",
 		Long: "Re-evaluate stored evidence, and print the result. No cluster is started. If DIR is the directory of all runs, such as\n" +
 			"firedrill-runs, the result covers every drill of the last command. DIR can also be the directory of one drill.\n\n" +
-			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.",
+			"Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 internal or usage error.",
 		Example: `  # Show the result of the last command
   firedrill check firedrill-runs
 

@@ -47,14 +47,14 @@ func TestCheckCoversTheWholeLastCommand(t *testing.T) {
 	s := storingApp(t)
 	out := t.TempDir()
 	s.execute(t.Context(), "run", "violated", "held", "--out", out)
-	s.expectCheck(t, out, exitViolated, "2 drills: 1 held, 1 violated")
+	s.expectCheck(t, out, exitViolated, "2 drills: 1 passed, 1 failed")
 	s.execute(t.Context(), "run", "broke", "held", "--out", out)
-	s.expectCheck(t, out, exitBroke, "2 drills: 1 held, 1 broke")
+	s.expectCheck(t, out, exitBroke, "2 drills: 1 passed, 1 broke")
 
 	// A command that is killed leaves the same files as one that still runs.
 	s.during = func(context.Context) { s.expectCheck(t, out, exitBroke, "there is no report") }
 	s.execute(t.Context(), "run", "held", "--out", out)
-	s.expectCheck(t, out, exitHeld, "HELD held on process")
+	s.expectCheck(t, out, exitHeld, "PASSED held on process")
 
 	if err := os.Mkdir(filepath.Join(out, "29990101-000000-search-1"), 0o700); err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestAHeldDrillPrintsAtMost40Lines(t *testing.T) {
 			t.Errorf("verbose %v: got %d lines, want more than 40 only with --verbose:\n%s", verbose, lines, log)
 		}
 		if !verbose {
-			expectTexts(t, log, "HELD held", "hazards: revisions-unique", "20 notes about the runbook", "more warnings follow")
+			expectTexts(t, log, "PASSED held", "hazards: revisions-unique", "20 notes about the runbook", "more warnings follow")
 		}
 	}
 }
@@ -96,10 +96,10 @@ func TestCheckShowsAPolicyAndASearch(t *testing.T) {
 	if code != exitViolated {
 		t.Fatalf("got exit code %d, want %d:\n%s", code, exitViolated, &p.stderr)
 	}
-	p.expectCheck(t, defaultRunsDir, exitViolated, "VIOLATED")
+	p.expectCheck(t, defaultRunsDir, exitViolated, "FAILED")
 
 	p.policy(t, "small.yaml", "--sizes", "1MiB", "--rto", "1ms", "--out", "elsewhere")
-	p.expectCheck(t, "elsewhere", exitViolated, "VIOLATED")
+	p.expectCheck(t, "elsewhere", exitViolated, "FAILED")
 
 	chaosApp(t, "").execute(t.Context(), "chaos", "--for", "1ns")
 	p.expectCheck(t, defaultRunsDir, exitHeld, "1 schedule passed")
@@ -114,7 +114,7 @@ func TestCheckIgnoresTheComparisonOfAGameDay(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(out, "29990101-000000-comparison"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	s.expectCheck(t, out, exitHeld, "HELD held")
+	s.expectCheck(t, out, exitHeld, "PASSED held")
 }
 
 func TestARaisedRTOClosesNoPolicy(t *testing.T) {

@@ -49,7 +49,7 @@ func TestRealHostsDriftAndAreUpdated(t *testing.T) {
 	if isUpdated {
 		t.Chdir(dir)
 		writeInput(t, planfile.Name, fileText(t, planfile.Name)+"rate: 40\n") // a pass counts only at the plan's rate
-		wantOutput(t, `(?m)^HELD `, []string{"test", "--victim", "db-2", "--replacement", "prepared"})
+		wantOutput(t, `(?m)^PASSED `, []string{"test", "--victim", "db-2", "--replacement", "prepared"})
 		output := wantStatus(t, `(?m)^  passed .*  data-lost`)
 		for _, row := range regexp.MustCompile(`.*  data-lost.*`).FindAllString(output, -1) {
 			if !strings.HasPrefix(row, "  passed ") {

@@ -31,7 +31,7 @@ func TestRealHostsAreImported(t *testing.T) {
 			awaitEtcd(t, strings.Fields(c.hosts))
 			dir := t.TempDir()
 			wantOutput(t, `: etcd 3\.\d+\.\d+ started by `+c.found, append([]string{"cluster", "import", "--dir", dir}, strings.Fields(c.hosts)...))
-			wantOutput(t, `(?m)^HELD `, slices.Concat(drill, []string{"--cluster", dir}))
+			wantOutput(t, `(?m)^PASSED `, slices.Concat(drill, []string{"--cluster", dir}))
 		})
 	}
 }
@@ -59,7 +59,7 @@ func TestRealHostsGetAPlanThatHolds(t *testing.T) {
 	t.Chdir(dir)
 	for _, disaster := range []string{"data-lost", "quorum-lost", "member-lost", "quota-exceeded"} { // one for each script
 		args := []string{"test", disaster, "--victim", "db-1", "--replacement", "prepared"}
-		t.Run(disaster, func(t *testing.T) { wantOutput(t, `(?m)^HELD `, args) })
+		t.Run(disaster, func(t *testing.T) { wantOutput(t, `(?m)^PASSED `, args) })
 	}
 }
 

@@ -15,6 +15,7 @@ func TestExplainChecksAndCauses(t *testing.T) {
 	}{
 		"explain nothing-lost":         {exitHeld, "passes if   Every acknowledged write"},
 		"explain young-enough":         {exitHeld, "otherwise   Check that the backup job"},
+		"explain every-drill-passed":   {exitHeld, "Every planned drill"},
 		"explain every-drill-held":     {exitHeld, "Every planned drill"},
 		"explain rto -o json":          {exitHeld, `{"check":"rto","holds_if":"In every run`},
 		"__complete explain wal":       {exitHeld, "\nwal-kept\t"},

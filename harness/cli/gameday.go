@@ -66,7 +66,7 @@ func (a *app) gameDayCommand() *cobra.Command {
 			a.leftOut() + "\n\n" +
 			"The game day continues if this terminal closes. Ctrl-C and SIGTERM act like --stop, but skip the comparison.\n" +
 			"A second Ctrl-C tears the cluster down immediately, without a report. A paused game day resumes after 30 minutes.\n\n" +
-			"Exit codes: 0 held (passed), 1 violated (failed) or the team did not finish, 2 inconclusive, 3 firedrill was\n" +
+			"Exit codes: 0 passed, 1 failed or the team did not finish, 2 inconclusive, 3 firedrill was\n" +
 			"interrupted, or internal or usage error.",
 		Example: `  # Practise a random disaster from your plan
   firedrill gameday

@@ -80,8 +80,8 @@ until firedrill gameday --check; do sleep 1; done; echo all are met`, "all are m
 
 	ben.types("firedrill gameday --done", "the game day is over")
 	day.ssh("ben", "ben").exits(255, `(?s)This game day is over.*Permission denied`)
-	ana.sees("HELD +member-lost")
-	ben.sees("HELD +member-lost")
+	ana.sees("PASSED +member-lost")
+	ben.sees("PASSED +member-lost")
 
 	// The wall outlives the drill, until the facilitator closes it.
 	day.firedrill.sees("The dashboard stays open")

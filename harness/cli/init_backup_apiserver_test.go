@@ -41,7 +41,7 @@ func TestRealHostsGetTheFilesOfAnAPIServerBackFromTheStarterBackup(t *testing.T)
 	writeInput(t, "cluster/cluster.yaml", fileText(t, "cluster/cluster.yaml")+"units: [kubelet]\n")
 
 	kept := useSSHOfKeptDrill(t, args)
-	wantOutput(t, `(?m)^HELD `, []string{"check", "firedrill-runs/latest"})
+	wantOutput(t, `(?m)^PASSED `, []string{"check", "firedrill-runs/latest"})
 	for path, want := range files {
 		if got, err := kept.asOperator("ssh root@m2 cat " + path).CombinedOutput(); string(got) != want {
 			t.Errorf("%s on the recovered host: got %q and %v, want %q", path, got, err, want)

@@ -42,7 +42,7 @@ func TestRealHostsOfKubeadmRecoverFromTheStarterBackupInS3(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
 	args := totalLossDrill(t, "../../fixtures/clusters/kubeadm-tls")
 	writeInput(t, "cluster/cluster.yaml", "backup-job: {timer: etcd-backup.timer, starter: true, files: [s3://etcd-backups/drill]}\n")
-	wantOutput(t, `(?m)^HELD `, args)
+	wantOutput(t, `(?m)^PASSED `, args)
 }
 
 func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
@@ -52,7 +52,7 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	if err := os.CopyFS("released", os.DirFS(filepath.Dir(archive))); err != nil {
 		t.Fatal(err)
 	}
-	wantOutput(t, `(?m)^HELD `, []string{"check", "firedrill-runs/latest"})
+	wantOutput(t, `(?m)^PASSED `, []string{"check", "firedrill-runs/latest"})
 	outputOf := func(t *testing.T, command *exec.Cmd) string {
 		t.Helper()
 		output, err := command.CombinedOutput()
@@ -110,6 +110,6 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	t.Run("rehearse", func(t *testing.T) {
 		writeInput(t, "key.txt", outputOf(t, kept.asOperator("cat ~/etcd-backup.key")))
 		writeInput(t, "backups/etcd.tar.age", outputOf(t, kept.asOperator("cat /tmp/store/*-m1.tar.age")))
-		wantOutput(t, `(?m)^HELD `, []string{"rehearse", "backups", "--age-identity", "key.txt", "--runtime", "process", "--strict"})
+		wantOutput(t, `(?m)^PASSED `, []string{"rehearse", "backups", "--age-identity", "key.txt", "--runtime", "process", "--strict"})
 	})
 }

@@ -50,7 +50,7 @@ func TestManifestsOnKubernetes(t *testing.T) {
 	onKubernetes(ctx, t, node, values, "firedrill-run", append([]string{"run", "--image=firedrill:test"}, strings.Fields(drills)...)...)
 	table, said, code := command(ctx, "report", "merge", "s3://results/run")
 	t.Log(table)
-	if code != exitHeld || !strings.Contains(table, " held\n") {
+	if code != exitHeld || !strings.Contains(table, " passed\n") {
 		t.Errorf("the reports of all pods: exit %d\n%s", code, said)
 	}
 

@@ -118,7 +118,7 @@ func TestCommandsShareThePlansObjectives(t *testing.T) {
 	r := p.rehearsal
 	p.same("the backup, its limits and strict", []any{r.Snapshot, r.RTO, r.MaxAge, r.SkipUnidentified}, "[sample-backup.db 5m0s 25h0m0s false]")
 	p.same("the nodes' etcd", p.hosts.Etcd.Version, embedded.Version)
-	expectTexts(t, fileText(t, "out/r.md"), "HELD")
+	expectTexts(t, fileText(t, "out/r.md"), "PASSED")
 }
 
 func TestEveryCommandReadsDays(t *testing.T) {
@@ -216,7 +216,7 @@ func TestPlanWinsOnlyOverTheConfigurationFile(t *testing.T) {
 func TestGameDayUsesThePlan(t *testing.T) {
 	p := newPlanApp(t)
 	p.edit("member-lost:", "member-lost:\n    rto: 30s")
-	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by the runbook replace-member.sh: held")
+	p.call("gameday member-lost --plan firedrill.yaml --victim m2", exitHeld, "recovered by the runbook replace-member.sh: passed")
 	team, comparison := p.jobs[0], p.jobs[1]
 	p.same("the team's cluster and limits", []any{team.Options.Cluster, team.Options.Strict, rtoOf(team)}, "[./cluster true 30s]")
 	p.same("the number of its runbooks", len(team.Options.GameDay.Runbooks), "7")

@@ -114,7 +114,7 @@ func TestPolicyRunsItsSweep(t *testing.T) {
 	if code := th.policy(t, "small.yaml", "--verbose", "--report", "s.json", "--markdown", "s.md", "--csv", "s.csv", "--prometheus", "s.prom", "--junit", "s.xml"); code != exitHeld {
 		t.Fatalf("exit %d\n%s%s", code, th.stdout.String(), th.stderr.String())
 	}
-	expectTexts(t, string(readStored(t, "s.xml")), `name="every drill held"`, `failures="0" errors="0"`)
+	expectTexts(t, string(readStored(t, "s.xml")), `name="every drill passed"`, `failures="0" errors="0"`)
 	dirs, err := filepath.Glob("firedrill-runs/*-policy-small")
 	if err != nil || len(dirs) != 1 {
 		t.Fatalf("%v, %v", dirs, err)
@@ -129,13 +129,13 @@ func TestPolicyRunsItsSweep(t *testing.T) {
 	}
 	for _, want := range []string{
 		"a database of 1.0 MiB: ", "run 1 of 12: restore-here, 1.0 MiB of 2048-byte values, 3 members, repetition 1, seed 1; 12 left, no estimate yet",
-		"HELD  policy small", "3600: the drills shortened the backup interval from 1 h to 1 s", "etcd 3.7.3",
+		"PASSED  policy small", "3600: the drills shortened the backup interval from 1 h to 1 s", "etcd 3.7.3",
 	} {
 		if !strings.Contains(th.stdout.String(), want) {
 			t.Errorf("%q is not in\n%s", want, th.stdout.String())
 		}
 	}
-	for name, want := range map[string]string{"s.json": `"kind": "policy"`, "s.md": "## HELD: policy small", "s.csv": "small,1h,3600,process", "s.prom": `firedrill_policy_time_scale{policy="small"} 3600`} {
+	for name, want := range map[string]string{"s.json": `"kind": "policy"`, "s.md": "## PASSED: policy small", "s.csv": "small,1h,3600,process", "s.prom": `firedrill_policy_time_scale{policy="small"} 3600`} {
 		text, err := os.ReadFile(name)
 		if err != nil || !strings.Contains(string(text), want) {
 			t.Errorf("%s: %v\n%s", name, err, text)
@@ -213,8 +213,8 @@ func TestExitCodesOfPolicy(t *testing.T) {
 		want   int
 		says   string
 	}{
-		"held":              {nil, nil, exitHeld, "HELD  policy small"},
-		"a target violated": {func(_ int, r *reports.Report) error { r.Phases.Recovered = 400_000; return nil }, nil, exitViolated, "VIOLATED  policy small"},
+		"held":              {nil, nil, exitHeld, "PASSED  policy small"},
+		"a target violated": {func(_ int, r *reports.Report) error { r.Phases.Recovered = 400_000; return nil }, nil, exitViolated, "FAILED  policy small"},
 		"a backup job that stopped": {func(n int, r *reports.Report) error {
 			if n == 5 {
 				r.Loss.LostSpan = 7000
@@ -227,7 +227,7 @@ func TestExitCodesOfPolicy(t *testing.T) {
 				return errors.New("boot m1: no")
 			}
 			return nil
-		}, nil, exitBroke, "firedrill failed after"},
+		}, nil, exitBroke, "firedrill broke after"},
 		"a busy machine": {func(_ int, r *reports.Report) error { r.Unfit = []string{"busy"}; return nil }, nil, exitInconclusive, "INCONCLUSIVE  policy small"},
 	} {
 		th := newPolicyApp(t)
@@ -285,7 +285,7 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 	}
 	// What is finished is shown again, with the file or without, and nothing is run.
 	for _, args := range [][]string{nil, {"small.yaml"}} {
-		if code := th.policy(t, append(args, "--resume", "s", "--csv", "again.csv")...); code != exitHeld || len(th.options) != 13 || !strings.Contains(th.stdout.String(), "HELD  policy small") {
+		if code := th.policy(t, append(args, "--resume", "s", "--csv", "again.csv")...); code != exitHeld || len(th.options) != 13 || !strings.Contains(th.stdout.String(), "PASSED  policy small") {
 			t.Errorf("%v: exit %d after %d drills, %s", args, code, len(th.options), th.stderr.String())
 		}
 	}

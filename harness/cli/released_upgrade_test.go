@@ -84,5 +84,5 @@ func TestUpgradeStepsLetTheDrillOfAReleasedPlanPass(t *testing.T) {
 	if out, err := test.CombinedOutput(); err != nil {
 		t.Fatalf("firedrill test ended with %v, want the drill to hold:\n%s", err, out)
 	}
-	expectTexts(t, strings.ToLower(fileText(t, "summary.md")), "data-lost", "held")
+	expectTexts(t, strings.ToLower(fileText(t, "summary.md")), "data-lost", "passed")
 }

@@ -61,7 +61,7 @@ func TestRecordIgnoresAnEditedVerdict(t *testing.T) {
 	dir := s.failRestore()
 	claimPass(t, filepath.Join(dir, results.Report))
 	claimPass(t, filepath.Join(defaultRunsDir, results.HistoryFile))
-	s.expectRecord("data-lost failed", "1 violated")
+	s.expectRecord("data-lost failed", "1 failed")
 	s.call("status", exitViolated, "evidence of the first failure: "+dir)
 
 	s.must(os.Remove(filepath.Join(dir, "evidence.json")))
@@ -73,7 +73,7 @@ func TestRecordEvaluatesRealEvidence(t *testing.T) {
 	unzipTo(t, "../../harness/drill/testdata/released/b4bb7dd-real-cause.zip", dir)
 	claimPass(t, filepath.Join(dir, results.Report))
 	page, said, _ := command(t.Context(), "report", "record", dir)
-	expectTexts(t, page+said, "1 violated", "<td>open</td>")
+	expectTexts(t, page+said, "1 failed", "<td>open</td>")
 }
 
 func TestRecordKeepsAnOldBackupOpen(t *testing.T) {

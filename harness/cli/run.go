@@ -44,7 +44,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 		Short: "break a cluster, recover it, and verify the data",
 		Long: "Run drills. A drill starts an etcd cluster, breaks it while clients write, recovers it, and checks its data and members.\n" +
 			"The recovery follows the scenario's documented procedure, or your own runbook. `firedrill list` shows the scenarios.\n\n" +
-			"Exit codes: 0 held (passed), 1 violated (failed), 2 inconclusive, 3 internal or usage error.\n" +
+			"Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 internal or usage error.\n" +
 			"If several drills run, the exit code is the worst one. From worst to best: 3, 1, 2, 0.",
 		Example: `  # Run one drill
   firedrill run etcd-snapshot-restore

@@ -112,7 +112,7 @@ func TestTheWorstDrillDecides(t *testing.T) {
 		"violated inconclusive held":           1,
 		"violated broke held":                  3,
 		"--label label-violated":               1,
-		"--parallel 4 held violated":           1,
+		"--parallel 4 held violated":         1,
 		"--parallel 2 broke held inconclusive": 3,
 	} {
 		s := newTestApp(t)
@@ -176,7 +176,7 @@ func TestRepeatedDrillsTakeTheNextSeed(t *testing.T) {
 	if diff := cmp.Diff([]int64{7, 7, 8, 8}, seeds); diff != "" {
 		t.Error(diff)
 	}
-	if !strings.Contains(s.stdout.String(), "4 drills: 2 held, 2 violated") {
+	if !strings.Contains(s.stdout.String(), "4 drills: 2 passed, 2 failed") {
 		t.Errorf("no table in %s", s.stdout.String())
 	}
 }
@@ -288,8 +288,8 @@ func TestOutputFilesHoldAllDrills(t *testing.T) {
 		t.Errorf("exit %d", code)
 	}
 	for path, wants := range map[string][]string{
-		page:    {"1 held, 1 violated, 1 broke", `<a href="#drill-1">held</a>`, `<article id="drill-3"`},
-		summary: {"## 3 fire drills: 1 held, 1 violated, 1 broke", "### VIOLATED: violated", "### BROKE: broke"},
+		page:    {"1 passed, 1 failed, 1 broke", `<a href="#drill-1">held</a>`, `<article id="drill-3"`},
+		summary: {"## 3 fire drills: 1 passed, 1 failed, 1 broke", "### FAILED: violated", "### BROKE: broke"},
 	} {
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -347,7 +347,7 @@ func TestKeepWaitsForTheUser(t *testing.T) {
 		t.Errorf("exit %d, want the verdict's", code)
 	}
 	text := shown.String()
-	if strings.Count(text, "HELD") != 1 || !strings.Contains(text, "chroot /x") || len(said) > 0 {
+	if strings.Count(text, "PASSED") != 1 || !strings.Contains(text, "chroot /x") || len(said) > 0 {
 		t.Errorf("the summary should be shown once, with the way in, and nothing after it:\n%s", text)
 	}
 }
@@ -414,7 +414,7 @@ func TestAHeldDrillOfABatchTakesFiveLines(t *testing.T) {
 	}
 	s.execute(t.Context(), "run", "held", "violated", "broke")
 	held, rest, _ := strings.Cut(s.stdout.String(), "drill 2 of 3")
-	if strings.Count(held, "\n") != 5 || !strings.Contains(held, "\nHELD  held on process") || strings.Count(rest, "begun") != 2 {
+	if strings.Count(held, "\n") != 5 || !strings.Contains(held, "\nPASSED  held on process") || strings.Count(rest, "begun") != 2 {
 		t.Errorf("want five lines for the first drill, and the events of the others, got:\n%s", &s.stdout)
 	}
 	expectTexts(t, held, "your nodes run 3.5.21", "hazards: backups-spread", "evidence runs/1")

@@ -16,13 +16,13 @@ func emptyReplacementDrill(t *testing.T, cluster string, flags ...string) []stri
 
 func TestRealHostsOfKubeadmGetTheirFilesFromTheirArchives(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
-	wantOutput(t, `\bHELD\b`, emptyReplacementDrill(t, "../../fixtures/clusters/kubeadm-tls"))
+	wantOutput(t, `\bPASSED\b`, emptyReplacementDrill(t, "../../fixtures/clusters/kubeadm-tls"))
 }
 
 func TestRealHostsGetTheirFilesFromTheirArchives(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
 	kept := keepDrill(t, emptyReplacementDrill(t, "testdata/starters/cluster", "--keep"))
-	wantOutput(t, `\bHELD\b`, []string{"check", "firedrill-runs/latest"})
+	wantOutput(t, `\bPASSED\b`, []string{"check", "firedrill-runs/latest"})
 
 	for _, name := range []string{"one-machine", "two-machines", "all-machines", "misfits"} {
 		t.Run(name, func(t *testing.T) {
@@ -37,5 +37,5 @@ func TestRealHostsRecoverAfterAPackageHasStartedEtcd(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Slow)
 	args := totalLossDrill(t, "testdata/starters/debian-cluster")
 	args[slices.Index(args, "--runbook")+1] = "runbooks/after-package.sh"
-	wantOutput(t, `(?m)^HELD `, args)
+	wantOutput(t, `(?m)^PASSED `, args)
 }

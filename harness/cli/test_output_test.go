@@ -46,7 +46,7 @@ func TestAPlanListsItsCommonAssumptionsOnce(t *testing.T) {
 	s := newAssumingApp(t)
 	s.call("test --report all.json", exitHeld)
 
-	before, after, _ := strings.Cut(s.stdout.String(), "16 drills: 16 held\n")
+	before, after, _ := strings.Cut(s.stdout.String(), "16 drills: 16 passed\n")
 	g.Expect(after).To(HaveSuffix(`
 assumed in every drill that passed
   - no authentication
@@ -57,7 +57,7 @@ assumed in data-lost with backup-damaged
   - a timeout for the backup job
 `))
 	g.Expect(before).NotTo(Or(ContainSubstring(assumedEverywhere), ContainSubstring("a database")))
-	g.Expect(before).To(MatchRegexp(`HELD  member-lost \(m2 is lost\).*\n  assumed +a replacement for m2\n`))
+	g.Expect(before).To(MatchRegexp(`PASSED  member-lost \(m2 is lost\).*\n  assumed +a replacement for m2\n`))
 	g.Expect(strings.Count(fileText(t, "all.json"), assumedEverywhere)).To(Equal(16))
 }
 
@@ -93,7 +93,7 @@ func TestAnExpectedSafeStopTakesOneLine(t *testing.T) {
 	s := newAssumingApp(t)
 	s.call("test data-lost quota-exceeded", exitHeld)
 	g.Expect(s.stdout.String()).To(And(
-		MatchRegexp(`\ndrill 3 of 4: .*\nHELD  data-lost with backup-damaged .*\ndrill 4 of 4`),
+		MatchRegexp(`\ndrill 3 of 4: .*\nPASSED  data-lost with backup-damaged .*\ndrill 4 of 4`),
 		MatchRegexp(`\n\ndata-lost with backup-damaged +stops safely: the backup is damaged\n\n`),
 		Not(ContainSubstring("with complications")),
 	))

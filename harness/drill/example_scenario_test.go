@@ -52,7 +52,7 @@ func Example_customScenario() {
 		log.Fatal(err) // firedrill itself failed, which says nothing about etcd
 	}
 	for _, f := range report.Findings {
-		fmt.Println(f.Verdict, f.Check, f.Detail)
+		fmt.Println(f.Verdict.Word(), f.Check, f.Detail)
 	}
-	fmt.Println("verdict:", report.Verdict)
+	fmt.Println("verdict:", report.Verdict.Word())
 }

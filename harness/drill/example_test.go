@@ -17,8 +17,8 @@ func ExampleRejudge() {
 
 	for _, finding := range report.Findings {
 		if finding.Verdict != harness.Held {
-			fmt.Println(finding.Verdict, finding.Check, finding.Detail)
+			fmt.Println(finding.Verdict.Word(), finding.Check, finding.Detail)
 		}
 	}
-	fmt.Println("verdict:", report.Verdict)
+	fmt.Println("verdict:", report.Verdict.Word())
 }

@@ -51,7 +51,7 @@ func (d *drill) judge(gaveUp string) (reports.Report, error) {
 	if report.Picture, err = stored.Draw(d.recorder.Dir, d.scratch(), report); err != nil {
 		return reports.Report{}, err
 	}
-	d.recorder.SayRoutine(harness.DrillEvent, "", "verdict: %s", report.Verdict)
+	d.recorder.SayRoutine(harness.DrillEvent, "", "verdict: %s", report.Verdict.Word())
 	return report, stored.WriteReport(d.recorder.Dir, report)
 }
 

@@ -32,5 +32,5 @@ func ExampleRun() {
 	if err != nil {
 		log.Fatal(err) // the backup could not be tested; a damaged backup is a verdict, not an error
 	}
-	fmt.Println("verdict:", report.Verdict)
+	fmt.Println("verdict:", report.Verdict.Word())
 }

@@ -43,10 +43,10 @@ func TestEstimateIsByTheRunsMostAlike(t *testing.T) {
 func TestOutcomeInALine(t *testing.T) {
 	undecided := harness.Inconclusive
 	for want, run := range map[string]policy.Run{
-		"held in 20.00 s; recovered after 3.20 s; 4 writes over 0.03 s lost (expected: at most 1.02 s)": {
+		"passed in 20.00 s; recovered after 3.20 s; 4 writes over 0.03 s lost (expected: at most 1.02 s)": {
 			Took: 20_000, Verdict: harness.Held, RecoveryMS: new(int64(3200)), Loss: &policy.Loss{LostWrites: 4, LostMS: 30, BoundMS: 1020},
 		},
-		"VIOLATED in 20.00 s; no recovery was observed; 400 writes over 9.00 s lost, and the backup was 9.50 s old: MORE THAN THE EXPECTED 1.02 s; did not pass: loss-within-policy": {
+		"FAILED in 20.00 s; no recovery was observed; 400 writes over 9.00 s lost, and the backup was 9.50 s old: MORE THAN THE EXPECTED 1.02 s; did not pass: loss-within-policy": {
 			Took: 20_000, Verdict: harness.Violated, Loss: &policy.Loss{LostWrites: 400, LostMS: 9000, AgeMS: 9500, BoundMS: 1020}, Failed: []string{"loss-within-policy"},
 		},
 		"INCONCLUSIVE in 20.00 s; no recovery was observed; 4 writes over 1.30 s lost, not evaluated because taking and verifying a backup took longer than the interval": {

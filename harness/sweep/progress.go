@@ -15,7 +15,7 @@ import (
 func outcome(r policy.Run, measuresLoss bool) string {
 	took := seconds(r.Took)
 	if r.Broke != "" {
-		return fmt.Sprintf("firedrill failed after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
+		return fmt.Sprintf("firedrill broke after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
 	}
 	parts := []string{fmt.Sprintf("%s in %s", verdict(r.Verdict), took)}
 	if ms := r.RecoveryTime(); ms > 0 {
@@ -47,9 +47,9 @@ func outcome(r policy.Run, measuresLoss bool) string {
 
 func verdict(v harness.Verdict) string {
 	if v == harness.Held {
-		return v.String()
+		return v.Word()
 	}
-	return strings.ToUpper(v.String())
+	return strings.ToUpper(v.Word())
 }
 
 // summarizeRuns summarizes the finished runs in one line.

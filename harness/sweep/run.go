@@ -68,7 +68,7 @@ func (b *Book) run(ctx context.Context, drill Drill, say func(string)) error {
 			say("  so far: " + summarizeRuns(b.Result()))
 		}
 		if broken == maxConsecutiveErrors {
-			return fmt.Errorf("firedrill failed in %d consecutive runs; the last error was: %s", broken, r.Broke)
+			return fmt.Errorf("firedrill broke in %d consecutive runs; the last error was: %s", broken, r.Broke)
 		}
 	}
 	return nil

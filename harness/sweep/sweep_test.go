@@ -129,7 +129,7 @@ func TestASweepFromEndToEnd(t *testing.T) {
 	for i, want := range []string{
 		"12 of 12 runs are left; results are in " + dir,
 		"run 1 of 12: a, 1.0 MiB of 512-byte values, 3 members, repetition 1, seed 100; 12 left, no estimate yet",
-		"  held in ", "  so far: 1 of 1 runs are usable; worst recovery 0.40 s; worst loss 0.03 s",
+		"  passed in ", "  so far: 1 of 1 runs are usable; worst recovery 0.40 s; worst loss 0.03 s",
 		"run 2 of 12: a, 4.0 MiB of 512-byte values, 3 members, repetition 1, seed 101; 11 left, more than ",
 	} {
 		if !strings.HasPrefix(lines[i], want) {
@@ -389,7 +389,7 @@ func TestABrokenRunIsMadeAgain(t *testing.T) {
 	}
 	closed(t, b)
 	all := strings.Join(lines, "\n")
-	if !strings.Contains(all, "firedrill failed after 0.00 s, and nothing was measured: boot m1: no\n") || !strings.Contains(all, "a nil map") {
+	if !strings.Contains(all, "firedrill broke after 0.00 s, and nothing was measured: boot m1: no\n") || !strings.Contains(all, "a nil map") {
 		t.Error(all)
 	}
 	b = resume(t, dir)

@@ -154,6 +154,14 @@ type Verdict struct {
 	Detail  string          `json:"detail"`
 }
 
+// Title returns the target's name as people read it.
+func (v Verdict) Title() string {
+	if v.Target == TargetHeld {
+		return "every drill " + harness.Held.Word()
+	}
+	return v.Target
+}
+
 // Alternative is this policy or a similar one, with its results computed from the measurements of
 // this sweep, not measured.
 type Alternative struct {

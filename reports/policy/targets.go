@@ -276,7 +276,7 @@ func (r Result) judgeDrills() Verdict {
 	switch {
 	case len(violated) > 0:
 		v.Verdict = harness.Violated
-		v.Detail += fmt.Sprintf(", %d violated, starting with run %d of %s", len(violated), violated[0].Number, violated[0].Title())
+		v.Detail += fmt.Sprintf(", %d failed, starting with run %d of %s", len(violated), violated[0].Number, violated[0].Title())
 	case held == r.Planned && held > 0 && len(r.Untried) > 0:
 		v.Detail += fmt.Sprintf(", and %s of procedure and cluster size not tested: see the notes", words.Count(len(r.Untried), "pair"))
 	case held == r.Planned && held > 0:

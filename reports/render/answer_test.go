@@ -60,9 +60,9 @@ func TestAPlansPageHasOneTableWithTheViolatedFirst(t *testing.T) {
 	g := NewWithT(t)
 	page := drillsPage(t, drilledPlan())
 	g.Expect(textBefore(page, "</table>")).To(MatchRegexp(strings.Join([]string{
-		"quorum-lost with backup-missing violated \\(failed\\) DATA LOST: ",
-		"quorum-lost held",
-		"quorum-lost with backup-damaged held \\(passed\\) stops safely.* – –",
+		"quorum-lost with backup-missing failed DATA LOST: ",
+		"quorum-lost passed",
+		"quorum-lost with backup-damaged passed stops safely.* – –",
 		"quorum-lost with disk-full not tested the hosts share a disk",
 		"1 other disaster no runbook member-lost",
 	}, ".*")))
@@ -75,7 +75,7 @@ func TestAPlansTableHasReservationsAndTellsRunsApart(t *testing.T) {
 	second.Seed = 77
 	second.Unfit = []string{"the machine stalled"}
 	page := drillsPage(t, append(one(first), one(second)...))
-	NewWithT(t).Expect(textBefore(page, "</table>")).To(MatchRegexp(", seed 77 held .*timing is unreliable"))
+	NewWithT(t).Expect(textBefore(page, "</table>")).To(MatchRegexp(", seed 77 passed .*timing is unreliable"))
 }
 
 func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
@@ -84,8 +84,8 @@ func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
 	events, failing, unjudged := goodRehearsal(), goodRehearsal(), goodRehearsal()
 	events.OnlyEvents, failing.Verdict, unjudged.Verdict = true, harness.Violated, harness.Inconclusive
 	for want, page := range map[string]string{
-		"Held .* Warning: the snapshot contains only":                                      rehearsalPage(t, events, nil),
-		"Violated .* restored, but a check failed":                                         rehearsalPage(t, failing, nil),
+		"Passed .* Warning: the snapshot contains only":                                    rehearsalPage(t, events, nil),
+		"Failed .* restored, but a check failed":                                           rehearsalPage(t, failing, nil),
 		"Inconclusive .* could not determine":                                              rehearsalPage(t, unjudged, nil),
 		"could not confirm that the backup restores .* snapshot-whole: .* Hint: unpack it": rehearsalPage(t, badRehearsal(), nil),
 		"Broke .* the bucket does not answer":                                              rehearsalPage(t, reports.Rehearsal{}, errors.New("the bucket does not answer")),
@@ -97,6 +97,6 @@ func TestARehearsalsPageBeginsWithItsAnswer(t *testing.T) {
 func TestASafeStopDoesNotCallDestroyedDataIntact(t *testing.T) {
 	stopped := drilledPlan()[1].Report
 	stopped.Scenario = "data-lost"
-	headline, _, _ := strings.Cut(render.Style{}.Summary(stopped), "HELD")
+	headline, _, _ := strings.Cut(render.Style{}.Summary(stopped), "PASSED")
 	NewWithT(t).Expect(headline).To(And(ContainSubstring("stopped safely"), Not(ContainSubstring("intact"))))
 }

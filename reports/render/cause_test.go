@@ -128,7 +128,7 @@ func TestAnnotationPointsAtTheLineFromTheRepositorysRoot(t *testing.T) {
 		if err := render.GitHubAnnotations(&got, one(diagnosed())); err != nil {
 			t.Fatal(err)
 		}
-		if want := "::error file=" + file + ",line=33,title=VIOLATED%3A etcd-snapshot-restore::force-new-cluster stays"; !strings.HasPrefix(got.String(), want) {
+		if want := "::error file=" + file + ",line=33,title=FAILED%3A etcd-snapshot-restore::force-new-cluster stays"; !strings.HasPrefix(got.String(), want) {
 			t.Errorf("got %q, want it to begin with %q", got.String(), want)
 		}
 	}

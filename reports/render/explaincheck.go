@@ -7,11 +7,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 // ExplainedChecks returns the names that ExplainCheck knows: the checks of drills and rehearsals, and the targets of policies.
 func ExplainedChecks() []string {
-	return lists.Map(checkdoc.All(), func(e checkdoc.Entry) string { return e.Check })
+	names := lists.Map(checkdoc.All(), func(e checkdoc.Entry) string { return e.Check })
+	return append(names, policy.TargetHeld) // its name in JSON and metrics differs from its title
 }
 
 // ExplainCheck returns the meaning of a check, and the remedy if it does not pass.
@@ -34,7 +36,7 @@ func ExplainCheckJSON(w io.Writer, name string) error {
 }
 
 func checkEntry(name string) (checkdoc.Entry, error) {
-	e, ok := checkdoc.Find(name)
+	e, ok := checkdoc.Find(policy.Verdict{Target: name}.Title())
 	if !ok {
 		return e, fmt.Errorf("unknown check %q", name)
 	}

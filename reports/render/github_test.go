@@ -23,7 +23,7 @@ func TestGitHubAnnotations(t *testing.T) {
 	if err := render.GitHubAnnotations(&b, one(drill)); err != nil {
 		t.Fatal(err)
 	}
-	if lines := strings.Count(b.String(), "\n") + strings.Count(b.String(), "\r"); lines != 1 || !strings.HasPrefix(b.String(), "::error title=VIOLATED%3A") {
+	if lines := strings.Count(b.String(), "\n") + strings.Count(b.String(), "\r"); lines != 1 || !strings.HasPrefix(b.String(), "::error title=FAILED%3A") {
 		t.Errorf("text became a command of its own:\n%s", b.String())
 	}
 }

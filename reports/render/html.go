@@ -38,10 +38,12 @@ func writePage(w io.Writer, name, title string, content any) error {
 	return nil
 }
 
-// tone returns the CSS class for a verdict.
+// tone returns the CSS class for the word of a verdict.
 func tone(word string) string {
-	if word == harness.Held.String() || word == harness.Violated.String() {
-		return word
+	for _, v := range []harness.Verdict{harness.Held, harness.Violated} {
+		if word == v.Word() {
+			return v.String()
+		}
 	}
 	return harness.Inconclusive.String()
 }

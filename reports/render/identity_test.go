@@ -144,7 +144,7 @@ func TestAllOutputsShareTheTitle(t *testing.T) {
 	}
 	subjects := lists.Map(trend.Compare([]trend.Source{source, source}).Recoveries, func(r trend.Recovery) string { return r.String() })
 	wantPhrases(t, strings.Join(subjects, "; "), "member-lost (db-1 is lost) on container, 3 members;", "etcd 3.5.21", "etcd 3.7.3")
-	wantPhrases(t, render.Style{}.Summary(drills[0]), "VIOLATED member-lost in system containers (./cluster)")
+	wantPhrases(t, render.Style{}.Summary(drills[0]), "FAILED member-lost in system containers (./cluster)")
 }
 
 func TestRecordHasTheRestoredBackupAndTheLimit(t *testing.T) {
@@ -206,11 +206,11 @@ func TestTableEndsWithTheCauseOfEachFailure(t *testing.T) {
 	drills[3].Complication = &reports.Complication{Name: harness.BackupDamaged, Outcome: reports.ComplicationStopped}
 
 	got := render.Style{}.Table(asOutcomes(drills...))
-	wantPhrases(t, got, "5 drills: 1 held, 3 violated, 1 not tried")
-	want := `violated: member-lost (db-1 is lost)
+	wantPhrases(t, got, "5 drills: 1 passed, 3 failed, 1 not tried")
+	want := `failed: member-lost (db-1 is lost)
   because     outage-within-limit: it was down
 
-violated: member-lost (db-2 is lost); member-lost (db-3 is lost)
+failed: member-lost (db-2 is lost); member-lost (db-3 is lost)
   cause       permission denied.
   where       replace.sh:14
   to do       Run chown.

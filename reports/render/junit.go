@@ -60,8 +60,8 @@ type junitProblem struct {
 	Text    string `xml:",chardata"`
 }
 
-// JUnit writes drills as a JUnit file, one test case each, one suite. Violated
-// is a failure of type "violated". Inconclusive is a failure too, of type
+// JUnit writes drills as a JUnit file, one test case each, one suite. A failed drill
+// is a failure of type "failed". Inconclusive is a failure too, of type
 // "inconclusive", because most dashboards show skipped cases as green.
 // An internal error is a JUnit error. Times are in seconds.
 //
@@ -160,7 +160,7 @@ func junitOf(o Outcome) junitCase {
 		c.Error = junitError(o.Err)
 		return c
 	}
-	c.Properties = append(c.Properties, junitProperty{"verdict", o.Report.Verdict.String()})
+	c.Properties = append(c.Properties, junitProperty{"verdict", o.Report.Verdict.Word()})
 	if m := o.Report.VersionMismatch; m != nil {
 		c.Properties = append(c.Properties, junitProperty{"other etcd", m.String()})
 	}
@@ -172,7 +172,7 @@ func junitOf(o Outcome) junitCase {
 	c.File = result.File
 	c.Line = result.Line
 	if why := result.Reason(); why != "" {
-		c.Failure = &junitProblem{Type: o.Report.Verdict.String(), Message: why, Text: summary}
+		c.Failure = &junitProblem{Type: o.Report.Verdict.Word(), Message: why, Text: summary}
 		return c
 	}
 	c.Out = summary
@@ -200,7 +200,7 @@ func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke 
 		if i == 0 { // the first case has the whole result
 			result := sections.Rehearsal(r)
 			c.Time = suite.Time
-			c.Properties = append(c.Properties, junitProperty{"snapshot", result.Title}, junitProperty{"verdict", r.Verdict.String()})
+			c.Properties = append(c.Properties, junitProperty{"snapshot", result.Title}, junitProperty{"verdict", r.Verdict.Word()})
 			c.Out = Style{}.text(result)
 		}
 		if f.Verdict != harness.Held {
@@ -209,7 +209,7 @@ func RehearsalJUnit(w io.Writer, r reports.Rehearsal, took time.Duration, broke 
 			for _, o := range f.Offending {
 				text.WriteString("\n- " + o)
 			}
-			c.Failure = &junitProblem{Type: f.Verdict.String(), Message: f.Detail, Text: text.String()}
+			c.Failure = &junitProblem{Type: f.Verdict.Word(), Message: f.Detail, Text: text.String()}
 		}
 		suite.Cases = append(suite.Cases, c)
 	}

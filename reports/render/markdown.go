@@ -243,7 +243,7 @@ func (m markdownWriter) cell(kind sections.Kind, cell string) string {
 		return strings.ReplaceAll(codeSpan(m.cut(cell, longestCommand)), "|", `\|`)
 	case kind == sections.NameCell:
 		return strings.ReplaceAll(codeSpan(m.cut(cell, longestName)), "|", `\|`)
-	case kind == sections.VerdictCell && cell != harness.Held.String():
+	case kind == sections.VerdictCell && cell != harness.Held.Word():
 		return "**" + cell + "**"
 	}
 	return m.text(cell, longestCell)

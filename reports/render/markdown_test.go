@@ -26,12 +26,12 @@ func TestMarkdownHasALimit(t *testing.T) {
 	if len(text) > render.MarkdownLimit {
 		t.Errorf("the text has %d bytes, more than %d", len(text), render.MarkdownLimit)
 	}
-	for _, want := range []string{"401 fire drills: 1 held, 400 violated", "### VIOLATED: violated-000", "drills omitted to save space", "rows omitted to save space"} {
+	for _, want := range []string{"401 fire drills: 1 passed, 400 failed", "### FAILED: violated-000", "drills omitted to save space", "rows omitted to save space"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("there is no %q", want)
 		}
 	}
-	if strings.Contains(text, "### HELD") {
+	if strings.Contains(text, "### PASSED") {
 		t.Error("a drill that held took the room of one that did not")
 	}
 }

@@ -22,7 +22,7 @@ func SearchMarkdown(r reports.Search) string {
 
 // SearchHTML writes a search as one HTML page, as HTML does for drills.
 func SearchHTML(w io.Writer, r reports.Search) error {
-	return writePage(w, "drills", "Chaos: "+r.Verdict.String(), sections.Search(legible(r), sections.HTML))
+	return writePage(w, "drills", "Chaos: "+r.Verdict.Word(), sections.Search(legible(r), sections.HTML))
 }
 
 // SearchJUnit writes a search as a JUnit file. The search is one test case, because its schedules differ from run to run. Each
@@ -33,7 +33,7 @@ func SearchJUnit(w io.Writer, r reports.Search) error {
 	c := junitCase{
 		Name: "chaos", Class: "firedrill." + r.Runtime,
 		Time:       seconds((time.Duration(r.Took) * time.Millisecond).Seconds()),
-		Properties: []junitProperty{{"seed", fmt.Sprint(r.Seed)}, {"verdict", result.Verdict}, {"schedules held", fmt.Sprint(r.Held)}},
+		Properties: []junitProperty{{"seed", fmt.Sprint(r.Seed)}, {"verdict", result.Verdict}, {"schedules passed", fmt.Sprint(r.Held)}},
 	}
 	if r.Shard > 0 {
 		c.Name += fmt.Sprintf(" (shard %d of %d)", r.Shard, r.Shards)

@@ -73,7 +73,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		r = r.Assemble(r.Runs)
 		text := render.Style{}.Sweep(r)
 		lastParagraph := text[strings.LastIndex(text, "\n\n"):]
-		got, _, _ := strings.Cut(lastParagraph, strings.ToUpper(r.Verdict().String())+"  policy")
+		got, _, _ := strings.Cut(lastParagraph, strings.ToUpper(r.Verdict().Word())+"  policy")
 		if got = strings.Join(strings.Fields(got), " "); got != c.want {
 			t.Errorf("%s: the text ends with %q, want %q", name, got, c.want)
 		}

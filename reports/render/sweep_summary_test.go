@@ -127,7 +127,7 @@ func TestSummaryOfALargeSweepKeepsTheWorstResults(t *testing.T) {
 	neverBack(&r.Runs[2], 1000)
 	r.Runs[0].Unfit = []string{"busy"}
 	NewWithT(t).Expect(oneLine(render.Style{}.SweepSummary(r.Assemble(r.Runs)))).To(MatchRegexp(
-		`runs to investigate - [^;]*number 3, seed 0: violated.* longest backup 8.0 MiB 1 2 of 3 \S+ s no recovery observed \d+ MiB \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
+		`runs to investigate - [^;]*number 3, seed 0: failed.* longest backup 8.0 MiB 1 2 of 3 \S+ s no recovery observed \d+ MiB \d+ ms 96 MiB .* the 10 slowest of 36 configurations`))
 }
 
 func TestSweepPrintsOnTwoPagesInABrowser(t *testing.T) {

@@ -111,9 +111,9 @@ func TestSweepAsJUnit(t *testing.T) {
 		sweep policy.Result
 		want  string
 	}{
-		"all targets held":      {swept(5, false), "sweep:, rto:, rpo:, loss-bound:, every drill held:"},
-		"too few runs":          {swept(1, false), "sweep:inconclusive, rto:inconclusive, rpo:inconclusive, loss-bound:inconclusive, every drill held:"},
-		"violations and errors": {swept(5, true), "sweep:error, rto:violated, rpo:violated, loss-bound:violated, every drill held:violated"},
+		"all targets held":      {swept(5, false), "sweep:, rto:, rpo:, loss-bound:, every drill passed:"},
+		"too few runs":          {swept(1, false), "sweep:inconclusive, rto:inconclusive, rpo:inconclusive, loss-bound:inconclusive, every drill passed:"},
+		"violations and errors": {swept(5, true), "sweep:error, rto:failed, rpo:failed, loss-bound:failed, every drill passed:failed"},
 	} {
 		var written bytes.Buffer
 		if err := render.SweepJUnit(&written, c.sweep); err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // SweepJUnit writes a sweep as a JUnit file, with one test case for each target of the policy. As in JUnit, inconclusive is a
-// failure too. A first case has the verdict and the text of the whole sweep, and is an error if firedrill failed in a run.
+// failure too. A first case has the verdict and the text of the whole sweep, and is an error if firedrill broke in a run.
 func SweepJUnit(w io.Writer, r policy.Result) error {
 	r = legible(r)
 	class := "firedrill.policy." + r.Policy.Name
@@ -36,7 +36,7 @@ func SweepJUnit(w io.Writer, r policy.Result) error {
 	suite := junitSuite{Name: "firedrill policy", Time: whole.Time, Cases: []junitCase{whole}}
 	for _, target := range r.Targets {
 		suite.Cases = append(suite.Cases, junitCase{
-			Name: target.Target, Class: class,
+			Name: target.Title(), Class: class,
 			Time:    seconds(0),
 			Failure: junitFailure(target.Verdict, target.Detail),
 		})
@@ -44,10 +44,10 @@ func SweepJUnit(w io.Writer, r policy.Result) error {
 	return writeJUnit(w, suite)
 }
 
-// junitFailure returns nil if the verdict is held.
+// junitFailure returns nil for a pass.
 func junitFailure(verdict harness.Verdict, reason string) *junitProblem {
 	if verdict == harness.Held {
 		return nil
 	}
-	return &junitProblem{Type: verdict.String(), Message: reason, Text: reason}
+	return &junitProblem{Type: verdict.Word(), Message: reason, Text: reason}
 }

@@ -74,8 +74,11 @@ func (s Style) rowsAsParagraphs(t sections.Section, indent int) string {
 }
 
 func (s Style) cell(kind sections.Kind, text string) string {
-	if kind == sections.VerdictCell {
+	switch {
+	case kind != sections.VerdictCell:
+		return text
+	case text == sections.Broke:
 		return s.colour(text, text)
 	}
-	return text
+	return s.colour(tone(text), text)
 }

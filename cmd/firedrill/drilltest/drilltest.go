@@ -77,7 +77,7 @@ func Run(ctx context.Context, t T, s harness.Scenario, o drill.Options) reports.
 
 	report, err := runOnNewHosts(ctx, s, o)
 	if err != nil {
-		t.Fatalf("the drill has no verdict, because firedrill failed: %s", harness.Printable(err.Error()))
+		t.Fatalf("the drill has no verdict, because firedrill broke: %s", harness.Printable(err.Error()))
 	}
 	style := render.Style{Brief: true}
 	if report.Verdict != harness.Held {

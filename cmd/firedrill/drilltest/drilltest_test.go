@@ -73,7 +73,7 @@ func TestAFailedDrillPrintsItsVerdictAndCause(t *testing.T) {
 	t.Setenv("FIREDRILL_RUNTIME", "process")
 	s := drilltest.Scenario(t, "data-lost", writeScript(t, "restore.sh", "firedrill host exec m1 -- echo answer | tr a-z A-Z\nexit 7"))
 	failure := failureOf(t, s, drill.Options{Members: 1, Rate: 40, Patience: time.Second, AllowUnsafeRunbook: true})
-	for _, want := range []string{"VIOLATED data-lost", "status 7", "ANSWER", "evidence"} {
+	for _, want := range []string{"FAILED data-lost", "status 7", "ANSWER", "evidence"} {
 		NewWithT(t).Expect(strings.Join(strings.Fields(failure), " ")).To(ContainSubstring(want))
 	}
 }

@@ -152,9 +152,9 @@ func TestAGameDayInABrowser(t *testing.T) {
 	facilitator.Gone(".controls")
 	e.change(func(s *Stage) { *s = stageAt(Over) })
 	e.end()
-	wall.Reads(".outcome", "Violated")
+	wall.Reads(".outcome", "Failed")
 	wall.Reads(".report", "after-action.html")
-	facilitator.Reads(".outcome", "Violated")
+	facilitator.Reads(".outcome", "Failed")
 	quiet(wall, s)
 	quiet(facilitator, s)
 }

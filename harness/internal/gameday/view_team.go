@@ -86,10 +86,9 @@ func commandsTable(w Wall) table {
 }
 
 func goalsTable(goals []Goal) table {
-	tones := [...]string{harness.Held: "held", harness.Violated: "violated", harness.Inconclusive: "open"}
 	t := table{None: "no results yet"}
 	for _, goal := range goals {
-		t.Rows = append(t.Rows, row{Cells: []cell{{Text: goal.Status(), Tone: tones[goal.Verdict]}, {Text: goal.Text}}})
+		t.Rows = append(t.Rows, row{Cells: []cell{{Text: goal.Status(), Tone: verdictTones[goal.Verdict]}, {Text: goal.Text}}})
 	}
 	return t
 }

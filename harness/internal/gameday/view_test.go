@@ -30,7 +30,7 @@ func TestWordsOfTheWall(t *testing.T) {
 		{"paused", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "since the fault (paused)", "The game day is paused. Not serving.", []string{"paused", "going"}, []string{"unpaused"}},
 		{"serving again", func(w *Wall) { *w = stageAt(Alarm).Wall; w.Serving = &yes }, "Serving", "held", "8:12", "21:48", "since the fault", "Alarm. Serving.", nil, nil},
 		{"judging", func(w *Wall) { *w = stageAt(Judging).Wall; w.Serving = &no; w.Paused = true }, "Not serving", "violated", "8:12", "21:48", "from the fault to the end", "The team is done, and the checks are running.", []string{"ended", "judging", "alarmed", "measured"}, []string{"going", "paused", "unpaused", "over", "unnoticed"}},
-		{"over", func(w *Wall) { *w = stageAt(Over).Wall }, "Serving", "violated", "8:12", "21:48", "from the fault to the end", "The game day is over: Violated.", []string{"over", "reported"}, []string{"judging", "measured"}},
+		{"over", func(w *Wall) { *w = stageAt(Over).Wall }, "Serving", "violated", "8:12", "21:48", "from the fault to the end", "The game day is over: Failed.", []string{"over", "reported"}, []string{"judging", "measured"}},
 		{"over, nothing known", func(w *Wall) { *w = stageAt(Over).Wall; w.Verdict, w.Report = "", "" }, "Serving", "open", "8:12", "21:48", "from the fault to the end", "The game day is over: No verdict.", []string{"over"}, []string{"reported"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -52,10 +53,12 @@ func viewOfWall(w Wall) view {
 	return v
 }
 
-var verdictMeanings = map[string]string{
-	"held":         "The recovery passed.",
-	"violated":     "The recovery failed: it did not meet every goal.",
-	"inconclusive": "The recovery could not be evaluated.",
+var verdictTones = [...]string{harness.Held: "held", harness.Violated: "violated", harness.Inconclusive: "open"}
+
+var verdictMeanings = map[harness.Verdict]string{
+	harness.Held:         "The recovery met every goal.",
+	harness.Violated:     "The recovery did not meet every goal.",
+	harness.Inconclusive: "The recovery could not be evaluated.",
 }
 
 // state adds the cluster's service status and the verdict.
@@ -72,15 +75,14 @@ func (v *view) state(w Wall) {
 		v.Texts["since"] = cell{Count: countFor, At: w.Since}
 	}
 	outcome := cell{Text: "No verdict", Tone: "open"}
-	if w.Verdict != "" {
-		outcome.Text = words.Capital(w.Verdict)
-	}
-	if w.Verdict == "held" || w.Verdict == "violated" {
-		outcome.Tone = w.Verdict
+	v.Texts["meaning"] = cell{}
+	var verdict harness.Verdict
+	if verdict.UnmarshalText([]byte(w.Verdict)) == nil {
+		outcome = cell{Text: words.Capital(verdict.Word()), Tone: verdictTones[verdict]}
+		v.Texts["meaning"] = cell{Text: verdictMeanings[verdict]}
 	}
 	v.Texts["verdict"] = outcome
 	v.Texts["report"] = cell{Text: w.Report}
-	v.Texts["meaning"] = cell{Text: verdictMeanings[w.Verdict]}
 	v.Texts["other-etcd"] = cell{Text: words.Capital(w.OtherEtcd)}
 
 	// For screen readers, and the title of the tab.

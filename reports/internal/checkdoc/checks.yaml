@@ -362,7 +362,7 @@
     - check: backup-schedule
       holds-if: The policy's interval is within 5% of the schedule of your backup job. It is evaluated only if the drills saw a schedule.
       remedy: Correct the interval or the job's schedule. The RPO is evaluated against the schedule in either case.
-    - check: every drill held
+    - check: every drill passed
       holds-if: Every planned drill ran and passed, and no configuration was skipped.
       remedy: Run `firedrill check DIR` on the evidence of a drill that did not pass. Continue an unfinished sweep with `--resume`.
     - check: loss-bound

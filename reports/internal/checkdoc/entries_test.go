@@ -12,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
 func TestEveryCheckHasOneEntry(t *testing.T) {
@@ -20,6 +21,9 @@ func TestEveryCheckHasOneEntry(t *testing.T) {
 		namesInSource(t, "../../../harness/rehearse", `\bpromise\(\s*"?([^",]+)`),
 		namesInSource(t, "../../policy", `\bTarget\w+ += "([^"]+)"`),
 	)
+	for i, name := range want {
+		want[i] = policy.Verdict{Target: name}.Title()
+	}
 	for _, c := range check.All() {
 		want = append(want, c.Name())
 	}

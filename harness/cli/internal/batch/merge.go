@@ -14,7 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-var errNoReport = errors.New("there is no report, because firedrill failed or the drill was not run")
+var errNoReport = errors.New("there is no report, because firedrill broke or the drill was not run")
 
 // Merge combines report files, and returns an outcome for every drill that was planned. A drill without a report gets an error
 // as its outcome.

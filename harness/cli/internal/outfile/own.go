@@ -17,10 +17,10 @@ var ownStart = lazyregexp.New(`\A(?s:` +
 	`|# HELP firedrill_` +
 	`|policy,interval,time_scale,runtime,etcd_version,` +
 	`|\s*<!DOCTYPE html>.*<div class="masthead"><b>firedrill</b>` +
-	`|## [\d,]+ fire drills?: (\d+ (held|violated|inconclusive|broke)|no drill was run)` +
+	`|## [\d,]+ fire drills?: (\d+ (passed|failed|held|violated|inconclusive|broke)|no drill was run)` +
 	`|## BROKE: no result\n\nThe rehearsal ended` +
-	`|## (HELD|VIOLATED|INCONCLUSIVE|BROKE): .*(\n[OI]n [^\n]*, (seed -?\d|\d+ member)|· etcd [^\n]* · seed \d)` +
-	`|## ((HELD|VIOLATED|INCONCLUSIVE): policy |Policy [^\n]*: [A-Z]+\n).*\n- \*\*runs\*\*: \d)`)
+	`|## (PASSED|FAILED|HELD|VIOLATED|INCONCLUSIVE|BROKE): .*(\n[OI]n [^\n]*, (seed -?\d|\d+ member)|· etcd [^\n]* · seed \d)` +
+	`|## ((PASSED|FAILED|HELD|VIOLATED|INCONCLUSIVE): policy |Policy [^\n]*: [A-Z]+\n).*\n- \*\*runs\*\*: \d)`)
 
 // startSize is how much of a file ownStart needs, in bytes.
 const startSize = 1 << 20

@@ -135,7 +135,7 @@ func (s *search) judge(ctx context.Context, next harness.Schedule) harness.Verdi
 	case a.report.Verdict == harness.Held:
 		s.addHeld(a)
 	case a.report.Verdict == harness.Violated && s.setFound(a):
-		s.say("seed %d: violated %s", next.Seed, a.violated().Check)
+		s.say("seed %d: failed %s", next.Seed, a.violated().Check)
 	default:
 		s.dismiss(a)
 	}
@@ -180,7 +180,7 @@ func (s *search) addHeld(a attempt) {
 	}
 	held := s.result.Held
 	s.mu.Unlock()
-	s.say("seed %d: held on %s, %d of %d events took effect (%d held so far)",
+	s.say("seed %d: passed on %s, %d of %d events took effect (%d passed so far)",
 		a.schedule.Seed, words.Count(a.schedule.Members, "member"), a.report.Schedule.TookEffect(), len(a.schedule.Events), held)
 }
 

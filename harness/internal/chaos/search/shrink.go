@@ -95,9 +95,9 @@ func (s *search) replay(ctx context.Context, shrunk harness.Schedule, check stri
 func (a attempt) shows(check string) string {
 	switch {
 	case a.violates(check):
-		return "violated again"
+		return "failed again"
 	case a.report.Verdict == harness.Violated:
-		return "violated " + a.violated().Check + " instead"
+		return "failed " + a.violated().Check + " instead"
 	}
-	return a.report.Verdict.String()
+	return a.report.Verdict.Word()
 }

@@ -71,7 +71,7 @@ func (s *site) warnOfSudo() {
 	} {
 		hosts := s.cluster.MembersWhere(func(system layout.System) bool { return system.Sudo == c.sudo })
 		if len(hosts) > 0 {
-			s.warn("The scripts cannot run on %s, even if a drill holds, because sudo %s. Log in as root, or let the ssh user run sudo "+
+			s.warn("The scripts cannot run on %s, even if a drill passes, because sudo %s. Log in as root, or let the ssh user run sudo "+
 				"without a password or a terminal (NOPASSWD in sudoers). "+afterRemedy, words.And(hosts), c.problem, "sudo")
 		}
 	}
@@ -80,7 +80,7 @@ func (s *site) warnOfSudo() {
 func (s *site) warnOfMissingPrograms() {
 	for _, program := range layout.RequiredPrograms {
 		if hosts := s.cluster.MembersWithout(program); len(hosts) > 0 {
-			s.warn("The scripts cannot run on %s, even if a drill holds, because %s is missing. Install it. "+afterRemedy,
+			s.warn("The scripts cannot run on %s, even if a drill passes, because %s is missing. Install it. "+afterRemedy,
 				words.And(hosts), program, "missing")
 		}
 	}

@@ -107,7 +107,7 @@ func otherFindings(r reports.Report, decisive *harness.Finding) string {
 		}
 	}
 	if len(violated) > 0 {
-		parts = append(parts, "violated: "+words.Few(violated, maxOthers, len(violated)))
+		parts = append(parts, harness.Violated.Word()+": "+words.Few(violated, maxOthers, len(violated)))
 	}
 	if unjudged > 0 {
 		parts = append(parts, words.Count(unjudged, "check")+" not evaluated")

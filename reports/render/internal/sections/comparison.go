@@ -26,7 +26,7 @@ func Comparison(c reports.Comparison, out Output) Section {
 		s.Title = "Comparison with " + recovery
 	}
 	s.About = fmt.Sprintf("%s with seed %d, recovered by %s: %s. The same seed reproduces the random choices, but not the timing.", c.Scenario, c.Seed,
-		recovery, c.Book.Verdict)
+		recovery, c.Book.Verdict.Word())
 	if c.Book.Directory != "" {
 		s.Verbatim = []Fact{{"baseline evidence", c.Book.Directory}}
 	}
@@ -73,7 +73,7 @@ func comparedFigures(c reports.Comparison) Section {
 		}
 		t.AddRow(name, team, less, book, difference, ratio)
 	}
-	t.AddRow("verdict", c.Team.Verdict.String(), "", c.Book.Verdict.String(), "", "")
+	t.AddRow("verdict", c.Team.Verdict.Word(), "", c.Book.Verdict.Word(), "", "")
 	caveats = append(caveats, c.Caveats...)
 	if paused {
 		caveats = append(caveats, "difference and ratio exclude pauses")

@@ -16,7 +16,7 @@ func Drill(o Outcome, id string, out Output) Result {
 	if o.Err != nil {
 		return Result{
 			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.verdictName(), Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
-			Sentence: "firedrill failed before it could evaluate the drill, so this result says nothing about the procedure.",
+			Sentence: "firedrill broke before it could evaluate the drill, so this result says nothing about the procedure.",
 			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
 		}
 	}
@@ -84,7 +84,7 @@ func reasonOf(r reports.Report) string { return drillHeader(withUserNames(r)).Re
 
 func drillHeader(r reports.Report) Result {
 	result := Result{
-		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: r.Scenario + timeOf(r), Sentence: withOccurrence(headline(r), r),
+		Verdict: r.Verdict.Word(), Tone: r.Verdict.String(), Title: r.Scenario + timeOf(r), Sentence: withOccurrence(headline(r), r),
 		Setting: fmt.Sprintf("%s, etcd %s, seed %d", hostsOf(r.Runtime, r.Cluster), orUnknown(r.Etcd()), r.Seed),
 	}
 	explain(&result, r)

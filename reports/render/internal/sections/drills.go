@@ -24,7 +24,7 @@ type Outcome struct {
 	Comparison *reports.Comparison
 }
 
-// Broke is the verdict of a drill in which the harness failed.
+// Broke stands for the verdict of a drill that an error of firedrill ended. Such a drill has neither passed nor failed.
 const Broke = "broke"
 
 // The words that stand for the verdict of a disaster or a variation that was not drilled.
@@ -37,7 +37,7 @@ func (o Outcome) verdict() string {
 	if o.Err != nil {
 		return Broke
 	}
-	return o.Report.Verdict.String()
+	return o.Report.Verdict.Word()
 }
 
 // Drills returns the sections of several drills: an index, and a comparison of their effects on Kubernetes.
@@ -58,7 +58,7 @@ func Drills(drills []Outcome, out Output) Result {
 	for _, i := range worstFirst(drills) {
 		drill := Drill(drills[i], drillID(i), out)
 		drill.Title = titles[i]
-		if drill.Verdict == harness.Held.String() {
+		if drill.Verdict == harness.Held.Word() {
 			drill.But = Reservations(drill, drills[i].Report)
 			drill.Folded = true
 			reservations[i] = drill.But
@@ -148,7 +148,7 @@ func plannedCount(drills []Outcome) int {
 // countsOf counts the drills by verdict.
 func countsOf(drills []Outcome) string {
 	var parts []string
-	for _, word := range []string{"held", "violated", "inconclusive", Broke} {
+	for _, word := range []string{harness.Held.Word(), harness.Violated.Word(), harness.Inconclusive.Word(), Broke} {
 		if n := lists.Count(drills, func(o Outcome) bool { return o.verdict() == word }); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, word))
 		}

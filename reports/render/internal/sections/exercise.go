@@ -28,7 +28,7 @@ type exercise struct {
 	Drill      *identity.Drill // nil: it is neither a drill nor a game day
 	Reference  string          // ID of the drill or rehearsal
 	Started    time.Time
-	Verdict    string
+	Verdict    harness.Verdict
 	Operator   string
 	Followed   string // document, runbook or program
 	Failure    string // the simulated failure
@@ -47,10 +47,10 @@ type exercise struct {
 	IsOutsidePlan bool // there is a plan, and its status does not depend on this exercise
 }
 
-func (e exercise) isOpen() bool { return e.Verdict != harness.Held.String() && e.Closed == "" }
+func (e exercise) isOpen() bool { return e.Verdict != harness.Held && e.Closed == "" }
 
 func (e exercise) isPassedDrill() bool {
-	return e.Kind == kindDrill && e.Verdict == harness.Held.String()
+	return e.Kind == kindDrill && e.Verdict == harness.Held
 }
 
 // Unheld returns the findings that did not pass. Hazards are among them, because an auditor wants to know them.
@@ -62,7 +62,7 @@ func (e exercise) Unheld() (unheld []Finding) {
 			if f.Kind != k.kind || f.Verdict == harness.Held {
 				continue
 			}
-			if f.Verdict == harness.Inconclusive && e.Verdict == harness.Violated.String() {
+			if f.Verdict == harness.Inconclusive && e.Verdict == harness.Violated {
 				unjudged = append(unjudged, f.Check)
 				continue
 			}
@@ -127,7 +127,7 @@ const (
 
 func rehearsalExercise(r reports.Rehearsal) exercise {
 	e := exercise{
-		Kind: kindRehearsal, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict.String(),
+		Kind: kindRehearsal, Subject: r.Source.Location, Reference: r.ID, Started: r.Started, Verdict: r.Verdict,
 		Followed: "firedrill rehearse: etcdutl snapshot restore on every member", Failure: "loss of all members: the backup is restored into a new cluster",
 		Backup: fetchedBackup{Name: snapshotName(r), Checksum: r.Source.SHA256},
 		Checks: checksHeld(r.Findings, false), Findings: r.Findings, Notes: r.Notes, Why: decisive(r.Verdict, r.Findings, false),
@@ -160,9 +160,9 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 	for _, f := range r.Findings {
 		switch f.Check {
 		case "within-rto":
-			e.RTO.Wanted = f.Verdict.String() + ": " + f.Detail
+			e.RTO.Wanted = f.Verdict.Word() + ": " + f.Detail
 		case "young-enough":
-			e.RPO.Wanted = f.Verdict.String() + ": " + f.Detail
+			e.RPO.Wanted = f.Verdict.Word() + ": " + f.Detail
 		}
 	}
 	return e
@@ -171,7 +171,7 @@ func rehearsalExercise(r reports.Rehearsal) exercise {
 func drillExercise(r reports.Report, written string) exercise {
 	r = withUserNames(r)
 	e := exercise{
-		Kind: kindDrill, Drill: new(identity.Of(r)), Reference: r.Drill, Started: r.Started, Verdict: r.Verdict.String(),
+		Kind: kindDrill, Drill: new(identity.Of(r)), Reference: r.Drill, Started: r.Started, Verdict: r.Verdict,
 		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
 		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
 		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
@@ -336,7 +336,7 @@ func sweepExercise(r policy.Result) exercise {
 	const noTarget = "not set in the policy"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
-		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict().String(),
+		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
 		Backup: fetchedBackup{Name: "the newest backup in each drill, taken according to the policy", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),
@@ -364,7 +364,7 @@ func sweepExercise(r policy.Result) exercise {
 		case policy.TargetRPO:
 			e.RPO = objective{worst + computed, objectiveWords(t.Wanted)}
 		}
-		e.Findings = append(e.Findings, harness.Finding{Check: t.Target, Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
+		e.Findings = append(e.Findings, harness.Finding{Check: t.Title(), Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
 	}
 	e.Why = decisive(r.Verdict(), e.Findings, false)
 	return e

@@ -168,7 +168,7 @@ func findingWord(kind harness.FindingKind, v harness.Verdict) string {
 	if kind.IsRisk() {
 		return [...]string{harness.Inconclusive: "unknown", harness.Held: "absent", harness.Violated: "present"}[v]
 	}
-	return v.String()
+	return v.Word()
 }
 
 // explainCommand returns the command that explains a decisive finding, if there is one and the manual has its check.

@@ -58,9 +58,9 @@ func worstFirst(drills []Outcome) []int {
 	var violated, unjudged, held []int
 	for i, o := range drills {
 		switch o.verdict() {
-		case harness.Violated.String():
+		case harness.Violated.Word():
 			violated = append(violated, i)
-		case harness.Held.String():
+		case harness.Held.Word():
 			held = append(held, i)
 		default:
 			unjudged = append(unjudged, i)

@@ -59,7 +59,7 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 	for i := range all {
 		e := &all[i]
 		e.ID = fmt.Sprintf("exercise-%d", i+1)
-		if e.Verdict == harness.Held.String() {
+		if e.Verdict == harness.Held {
 			continue
 		}
 		closed, isOfPlan := status.Closed[e.Document]
@@ -92,7 +92,7 @@ func exercisesTable(all []exercise, status RecordStatus) Section {
 			continue
 		}
 		table.Rows = append(table.Rows, Row{Link: e.ID, Cells: []string{
-			e.Day(), e.Verdict, e.Kind + ": " + e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded),
+			e.Day(), e.Verdict.Word(), e.Kind + ": " + e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded),
 		}})
 	}
 	return table
@@ -130,7 +130,7 @@ func setTitles(all []exercise) {
 // recordFigures are the first things that an auditor asks for.
 func recordFigures(all []exercise, status RecordStatus) []Figure {
 	kinds := map[string]int64{}
-	counts := map[string]int{}
+	counts := map[harness.Verdict]int{}
 	var first, last exercise
 	if len(all) > 0 {
 		last = all[len(all)-1]
@@ -149,7 +149,7 @@ func recordFigures(all []exercise, status RecordStatus) []Figure {
 		}
 	}
 
-	others := fmt.Sprintf("%d violated, %d inconclusive", counts[harness.Violated.String()], counts[harness.Inconclusive.String()])
+	others := fmt.Sprintf("%d failed, %d inconclusive", counts[harness.Violated], counts[harness.Inconclusive])
 	if n := status.MissingRuns; n > 0 {
 		others += fmt.Sprintf(", %d missing", n)
 	}
@@ -165,7 +165,7 @@ func recordFigures(all []exercise, status RecordStatus) []Figure {
 	return []Figure{
 		{Name: "Period", Value: first.Day(), Notes: []string{"to " + last.Day()}},
 		{Name: "Exercises", Value: fmt.Sprint(len(all)), Notes: []string{strings.Join(parts, ", ")}},
-		{Name: "Held (passed)", Value: fmt.Sprint(counts[harness.Held.String()]), Notes: []string{others}},
+		{Name: "Passed", Value: fmt.Sprint(counts[harness.Held]), Notes: []string{others}},
 		{Name: "Open", Value: fmt.Sprint(open), Class: class, Notes: []string{meaning}},
 	}
 }

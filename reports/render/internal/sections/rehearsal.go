@@ -62,7 +62,7 @@ func rehearsalNotes(r reports.Rehearsal) Section {
 
 func rehearsalHeader(r reports.Rehearsal) Result {
 	return Result{
-		Verdict: r.Verdict.String(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
+		Verdict: r.Verdict.Word(), Tone: r.Verdict.String(), Title: snapshotName(r), Because: decisive(r.Verdict, r.Findings, false),
 		Setting: fmt.Sprintf("on %s, etcd %s, %s", r.Runtime, orUnknown(r.EtcdVersion), words.Count(r.Members, "member")),
 	}
 }

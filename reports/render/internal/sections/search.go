@@ -17,7 +17,7 @@ import (
 // HTML also includes the drill of each failure.
 func Search(s reports.Search, out Output) Result {
 	result := Result{
-		ID: "search", Verdict: s.Verdict.String(), Tone: s.Verdict.String(), Title: "chaos", Sentence: searchSentence(s),
+		ID: "search", Verdict: s.Verdict.Word(), Tone: s.Verdict.String(), Title: "chaos", Sentence: searchSentence(s),
 		Setting: fmt.Sprintf("%s, etcd %s, seed %d", hostsOf(s.Runtime, s.Cluster), orUnknown(s.EtcdVersion), s.Seed), OtherEtcd: otherEtcd(s.VersionMismatch),
 	}
 	if s.Shard > 0 {
@@ -59,7 +59,7 @@ func violationOf(v reports.SearchViolation) Section {
 	if v.Aged {
 		s.Title += " of an aged cluster"
 	}
-	s.addFact("violated", v.Check+": "+words.FirstLine(v.Detail))
+	s.addFact(harness.Violated.Word(), v.Check+": "+words.FirstLine(v.Detail))
 	if played := v.Report.Schedule; played != nil {
 		for _, e := range lists.Filter(played.Played, func(e harness.PlayedEvent) bool { return e.Missed != "" }) {
 			s.addFact("no effect", e.Event+": "+words.FirstLine(e.Missed))

@@ -63,7 +63,7 @@ func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 		all = slices.Concat(details, summary)
 	}
 	return Result{
-		Verdict: r.Verdict().String(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name,
+		Verdict: r.Verdict().Word(), Tone: r.Verdict().String(), Title: "policy " + r.Policy.Name,
 		Sentence: sweepAnswer(r), OtherEtcd: otherEtcd(r.VersionMismatch), Sections: all,
 	}
 }
@@ -106,7 +106,7 @@ func fittedLines(r policy.Result, groups []group, out Output) Section {
 func targetsOf(r policy.Result) Section {
 	s := Section{Title: "Targets"}
 	for _, t := range r.Targets {
-		f := Finding{Word: t.Verdict.String(), Tone: t.Verdict.String(), Subject: t.Target, Detail: t.Detail}
+		f := Finding{Word: t.Verdict.Word(), Tone: t.Verdict.String(), Subject: t.Title(), Detail: t.Detail}
 		if figures := targetFigures(t); figures != "" {
 			f.Subject += " (" + figures + ")"
 		}
@@ -165,9 +165,9 @@ func runName(run policy.Run) string {
 func problemsOf(run policy.Run) string {
 	var parts []string
 	if run.Broke != "" {
-		parts = append(parts, "firedrill failed: "+words.FirstLine(run.Broke))
+		parts = append(parts, "firedrill broke: "+words.FirstLine(run.Broke))
 	} else if run.Verdict != harness.Held {
-		parts = append(parts, run.Verdict.String())
+		parts = append(parts, run.Verdict.Word())
 	}
 	if len(run.Failed) > 0 {
 		parts = append(parts, "did not pass: "+strings.Join(run.Failed, ", "))

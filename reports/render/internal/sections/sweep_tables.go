@@ -178,7 +178,7 @@ func (g group) everyRun() Section {
 	}}
 	for _, p := range g.points {
 		for _, r := range p.runs {
-			word := r.Verdict.String()
+			word := r.Verdict.Word()
 			lost := "–"
 			expected := "–"
 			writes := "–"

@@ -76,7 +76,7 @@ func newVersionMatrix(all []reports.VersionTally) versionMatrix {
 }
 
 func (m versionMatrix) total() string {
-	return fmt.Sprintf("%d of %s held.", m.held, words.Count(m.drills, "drill"))
+	return fmt.Sprintf("%d of %s passed.", m.held, words.Count(m.drills, "drill"))
 }
 
 // versionCell names the worst verdict.
@@ -85,9 +85,9 @@ func versionCell(c reports.VersionTally) string {
 	case c.Drills == 0:
 		return "–"
 	case c.Violated > 0:
-		return fmt.Sprintf("VIOLATED in %d of %d: %s", c.Violated, c.Drills, strings.Join(c.Checks, ", "))
+		return fmt.Sprintf("FAILED in %d of %d: %s", c.Violated, c.Drills, strings.Join(c.Checks, ", "))
 	case c.Held < c.Drills:
 		return fmt.Sprintf("inconclusive in %d of %d: %s", c.Drills-c.Held, c.Drills, strings.Join(c.Checks, ", "))
 	}
-	return fmt.Sprintf("held in %d of %d", c.Held, c.Drills)
+	return fmt.Sprintf("passed in %d of %d", c.Held, c.Drills)
 }

@@ -139,7 +139,7 @@ func subjectsByVerdict(drills []Outcome) (held, violated []string) {
 	for _, subject := range slices.Compact(slices.Sorted(slices.Values(subjects))) {
 		own := slices.DeleteFunc(slices.Clone(drills), func(o Outcome) bool { return subjectOf(o) != subject })
 		count := func(v harness.Verdict) int {
-			return lists.Count(own, func(o Outcome) bool { return o.verdict() == v.String() })
+			return lists.Count(own, func(o Outcome) bool { return o.verdict() == v.Word() })
 		}
 		switch {
 		case count(harness.Violated) > 0:

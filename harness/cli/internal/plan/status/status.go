@@ -233,7 +233,7 @@ func reasonOf(run *results.Run) string {
 
 func findingsOf(sweep *policy.Result) (findings []harness.Finding) {
 	for _, t := range sweep.Targets {
-		findings = append(findings, harness.Finding{Check: t.Target, Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
+		findings = append(findings, harness.Finding{Check: t.Title(), Kind: harness.Promise, Verdict: t.Verdict, Detail: t.Detail})
 	}
 	return findings
 }

@@ -135,7 +135,7 @@ const maxFindings = 3
 // verdictText returns the result for the shells. It names the after-action report, unless path is empty.
 func verdictText(s harness.Scenario, r *reports.Report, path string) string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s  %s: %s\n", strings.ToUpper(r.Verdict.String()), s.Name, r.WithHostNames(s.Summary))
+	fmt.Fprintf(&text, "%s  %s: %s\n", strings.ToUpper(r.Verdict.Word()), s.Name, r.WithHostNames(s.Summary))
 	if m := r.VersionMismatch; m != nil {
 		fmt.Fprintf(&text, "  %s\n", m)
 	}

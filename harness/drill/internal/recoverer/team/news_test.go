@@ -58,5 +58,5 @@ func TestVerdictNamesTheViolatedPromisesAndTheMembersThatAreDown(t *testing.T) {
 	}}
 	report.Facts = &reports.Facts{Down: []reports.Down{{Host: "m2", Program: "etcd", LastWords: "invalid database"}}}
 	NewWithT(t).Expect(verdictText(harness.Scenario{Name: "fire", Summary: "a host burns"}, &report, "/a.html")).
-		To(Equal("VIOLATED  fire: a host burns\n  nothing-lost: 7 writes are gone\n  down: etcd on m2: invalid database\n  after-action report: /a.html\n"))
+		To(Equal("FAILED  fire: a host burns\n  nothing-lost: 7 writes are gone\n  down: etcd on m2: invalid database\n  after-action report: /a.html\n"))
 }
