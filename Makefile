@@ -54,7 +54,7 @@ bench:
 .PHONY: words
 words: build
 	.ci/words.sh "$$($(BASE_IMAGE))" bin/firedrill >bin/common.txt
-	mv bin/common.txt harness/internal/password/allowlist/common.txt
+	mv bin/common.txt harness/internal/password/withhold/common.txt
 
 # The measured tables of the manual.
 include .ci/tables.mk

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the common words of messages, for harness/internal/password/allowlist/common.txt.
+# Prints the common words of messages, for harness/internal/password/withhold/common.txt.
 # Usage: .ci/words.sh BASE_IMAGE FIREDRILL
 set -eu
 export LC_ALL=C

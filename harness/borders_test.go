@@ -43,7 +43,7 @@ const (
 )
 
 // shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/internal/password/allowlist", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
@@ -101,7 +101,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/etcd/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/password/withhold", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
@@ -238,7 +238,7 @@ var borders = []border{
 		why: "the drill, the runtime and the agent share the description of real hosts, so it knows none of them",
 	},
 	{
-		from: []string{"ours/harness/internal/system/..."}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/system/..."}, deep: true,
+		from: []string{"ours/harness/internal/system/..."}, but: []string{"ours/harness/internal/system/hardware"}, never: []string{"ours/..."}, save: []string{"ours/harness", "ours/harness/internal/system/..."}, deep: true,
 		why: "what everything may use knows nothing of etcd, hosts or drills",
 	},
 	{

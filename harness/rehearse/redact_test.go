@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 )
 
 var placeholder = regexp.MustCompile(`\[withheld-\w+\]`)

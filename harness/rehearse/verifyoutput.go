@@ -6,7 +6,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 

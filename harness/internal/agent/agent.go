@@ -25,7 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/shell"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 )
 
@@ -234,7 +234,7 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 	case verbDiskSpace:
 		err = a.faultable.measure(s.Out)
 	case verbSlowdown:
-		_, err = fmt.Fprint(s.Out, hardware.Slowdown())
+		_, err = fmt.Fprint(s.Out, slowdown.Measure())
 	case verbInspect:
 		var state realhost.EtcdFiles
 		if state, err = a.files.Inspect(ctx, req.Query); err == nil {

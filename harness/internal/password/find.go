@@ -227,13 +227,13 @@ func (f file) named(arguments []span) []span {
 
 // isToken reports whether a value is long and random, and does not look like a file or object name.
 func isToken(value string) bool {
-	return isLongRandom(value) && !nameValue.MatchString(value) && !strings.ContainsAny(value, "$ ")
+	return LooksRandom(value) && !nameValue.MatchString(value) && !strings.ContainsAny(value, "$ ")
 }
 
 // hasToken reports whether a value is a token, or has a URL with one. Hexadecimal IDs and digests, paths and lists are no tokens.
 func hasToken(value string) bool {
 	isBare := isToken(value) && strings.Trim(value, "0123456789abcdef-") != "" && !strings.HasPrefix(value, "/") && !strings.ContainsAny(value, ",:")
-	return isBare || (isLongRandom(value) && len(slices.Concat(newFile("", value).inURLs())) > 0)
+	return isBare || (LooksRandom(value) && len(slices.Concat(newFile("", value).inURLs())) > 0)
 }
 
 var (

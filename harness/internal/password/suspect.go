@@ -158,14 +158,11 @@ func randomLength(text string) (n int) {
 	return n
 }
 
-// isLongRandom reports whether a text has more random characters than the suffix of a generated name.
-func isLongRandom(text string) bool { return randomLength(text) >= 14 }
-
-// LooksRandom reports whether a word looks like a generated token.
-func LooksRandom(word string) bool { return isLongRandom(word) }
+// LooksRandom reports whether a text has more random characters than the suffix of a generated name, as a token has.
+func LooksRandom(text string) bool { return randomLength(text) >= 14 }
 
 // LooksSecret reports whether a word looks like a token or a chosen password, and unlike the name of a variable.
-func LooksSecret(word string) bool { return isLongRandom(word) || chosen.MatchString(word) }
+func LooksSecret(word string) bool { return LooksRandom(word) || chosen.MatchString(word) }
 
 // WithoutSuspects removes the words for which an import reports a line, although their context does not show a secret.
 func WithoutSuspects(text string) string {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/stored"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -83,7 +83,8 @@ var placeInError = lazyregexp.New(`\b[Cc]ontainer ([0-9a-f]{64}|[0-9a-f]{12,13})
 // learnNamesInFailure makes the filter allow the servers that a recovery did not reach, and the place at which it failed.
 func (r *Recorder) learnNamesInFailure(ev harness.Evidence) {
 	for _, l := range ev.Runbook.Lacks {
-		if l.Kind == harness.LacksNetwork && strings.Contains(l.Name, ".") { // curl takes any misplaced word for a host
+		// curl takes any misplaced word for a host.
+		if l.Kind == harness.LacksNetwork && strings.Contains(l.Name, ".") && !password.LooksRandom(l.Name) {
 			r.Output.LearnFact(l.Name)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 

@@ -16,10 +16,10 @@ import (
 // scriptVariable makes the test binary a parent that runs this script.
 const scriptVariable = "FIREDRILL_TEST_TETHERED_SCRIPT"
 
-func TestMain(m *testing.M) {
+func init() {
 	script := os.Getenv(scriptVariable)
 	if script == "" {
-		os.Exit(m.Run())
+		return
 	}
 
 	cmd := exec.Command("/bin/sh", "-c", script)
@@ -32,6 +32,7 @@ func TestMain(m *testing.M) {
 	if wait() != nil {
 		os.Exit(1)
 	}
+	os.Exit(0)
 }
 
 func TestBackgroundJobsEnd(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
@@ -24,7 +25,7 @@ func (w *Watch) slowdowns() {
 		case <-time.After(time.Second):
 		}
 		if queued, samples := w.queue(); w.isCrowded(queued-queuedBefore, samples-samplesBefore) {
-			factor := Slowdown()
+			factor := slowdown.Measure()
 			w.mu.Lock()
 			w.addPeriod(harness.BusyPeriod{From: from, To: w.now(), Slowdown: factor})
 			w.mu.Unlock()

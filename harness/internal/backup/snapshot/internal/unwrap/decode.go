@@ -28,8 +28,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot/internal/program"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"

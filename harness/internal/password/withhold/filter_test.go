@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 )
 
 var placeholder = regexp.MustCompile(`\[withheld-[0-9a-f]{6}\]`)

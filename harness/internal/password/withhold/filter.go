@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password/allowlist"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -22,8 +22,8 @@ const Note = "text that may contain a secret or snapshot data is hidden; pass --
 // Filter replaces the words that may be a secret or a user's data. It is safe for concurrent use. A nil Filter keeps all text.
 type Filter struct {
 	seed       maphash.Seed // random and never stored, so that a placeholder cannot confirm a guessed value
-	vocabulary *allowlist.Vocabulary
-	strict     *allowlist.List // replaces vocabulary if the text may have a snapshot's data; otherwise nil
+	vocabulary *vocabulary
+	strict     *strictList // replaces vocabulary if the text may have a snapshot's data; otherwise nil
 	used       atomic.Bool
 
 	mu    sync.RWMutex
@@ -32,13 +32,13 @@ type Filter struct {
 
 // ForSecrets returns a filter for a drill that starts at a time, and whose cluster has only generated data.
 func ForSecrets(now time.Time) *Filter {
-	return &Filter{seed: maphash.MakeSeed(), vocabulary: allowlist.NewVocabulary(now)}
+	return &Filter{seed: maphash.MakeSeed(), vocabulary: newVocabulary(now)}
 }
 
 // New returns a stricter filter, for a cluster with a user's data. It knows fewer words, and also replaces short ones.
 func New() *Filter {
 	f := ForSecrets(time.Time{})
-	f.strict = new(allowlist.List)
+	f.strict = &strictList{added: map[string]bool{}}
 	return f
 }
 
@@ -63,23 +63,12 @@ func (f *Filter) Learn(texts ...string) {
 	}
 }
 
-// LearnHosts is like Learn, for the names of the user's hosts.
-func (f *Filter) LearnHosts(names ...string) {
-	if f != nil {
-		f.Learn(names...)
-		f.vocabulary.AddNames(names)
-	}
-}
-
 // LearnFact is like Learn, for a text that has no secret, but that a program may have made from a snapshot's data.
 func (f *Filter) LearnFact(text string) {
 	if f != nil {
 		f.vocabulary.Add(text)
 	}
 }
-
-// Deny hides the words of a value even if they are common, unless the filter learns them from another source.
-func (f *Filter) Deny(value string) { f.vocabulary.Deny(value) }
 
 // MayBeSecret reports whether a filter for secrets would replace a part of a text.
 func (f *Filter) MayBeSecret(text string) bool {
@@ -137,10 +126,10 @@ func (f *Filter) Exits(text string) string {
 			text = strings.ReplaceAll(text, reason, f.Text(reason))
 		}
 	}
-	parts := strings.Split(text, allowlist.QuoteStart)
+	parts := strings.Split(text, password.QuoteStart)
 	for i, part := range parts[1:] {
-		quoted, _, _ := strings.Cut(part, allowlist.QuoteEnd) // the end is missing if the text was cut
+		quoted, _, _ := strings.Cut(part, password.QuoteEnd) // the end is missing if the text was cut
 		parts[i+1] = f.Text(quoted) + part[len(quoted):]
 	}
-	return strings.Join(parts, allowlist.QuoteStart)
+	return strings.Join(parts, password.QuoteStart)
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 )
 
 // judgingPackages read the stored evidence to decide a verdict or a cause. They are relative to the repository's root.
@@ -22,7 +22,7 @@ var judgingPackages = []string{"harness", "harness/check", "harness/internal/ver
 // phrase tells a message from a name or a path.
 var phrase = regexp.MustCompile(`(?i)[a-z]{2} [a-z]`)
 
-// If this test fails, add the missing words to words.txt in package allowlist.
+// If this test fails, add the missing words to words.txt in package withhold.
 func TestMessagesThatJudgingMatchesAreKept(t *testing.T) {
 	f := withhold.New()
 	for _, dir := range judgingPackages {

@@ -1,4 +1,4 @@
-package allowlist
+package withhold
 
 import "strings"
 
@@ -7,7 +7,7 @@ const minUnknown = 6
 
 // ReplaceOthers returns a text with placeholders wherever there are minUnknown unknown characters between two blanks. Symbols
 // count too, except for the usual punctuation next to a known word. The known words there stay, unless they are very short.
-func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown string) string) string {
+func (v *vocabulary) ReplaceOthers(text string, placeholderFor func(unknown string) string) string {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 
@@ -46,7 +46,7 @@ func (v *Vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 }
 
 // hides reports whether a text between two blanks may have a secret.
-func (v *Vocabulary) hides(field string) bool {
+func (v *vocabulary) hides(field string) bool {
 	g := gap{}
 	for unknown := 0; unknown < minUnknown; unknown += g.unknown {
 		if g.next == len(field) {
@@ -68,7 +68,7 @@ type gap struct {
 }
 
 // nextGap returns the gap that follows another one, or the first gap for the zero value.
-func (v *Vocabulary) nextGap(field string, last gap) gap {
+func (v *vocabulary) nextGap(field string, last gap) gap {
 	g := gap{from: last.next, to: last.next, next: len(field)}
 	var first, final string // the symbols with which the gap begins and ends
 	for hasNumber := false; g.to < len(field); {
@@ -106,7 +106,7 @@ func (v *Vocabulary) nextGap(field string, last gap) gap {
 
 // punctuation returns how many symbols of a run belong to the anchor next to it. At the end of a field, there is no allowance, and
 // it counts up to two of the enclosing symbols instead.
-func (v *Vocabulary) punctuation(run string, allowance int, enclosing string, trim func(text, symbols string) string) int {
+func (v *vocabulary) punctuation(run string, allowance int, enclosing string, trim func(text, symbols string) string) int {
 	const usualPunctuation = `/-_.:=,"'\()[]{}`
 	switch {
 	case run == "":
@@ -120,9 +120,3 @@ func (v *Vocabulary) punctuation(run string, allowance int, enclosing string, tr
 	}
 	return min(allowance, len(run)-len(trim(run, usualPunctuation)))
 }
-
-// The marks around a program's output in one of firedrill's own messages.
-const (
-	QuoteStart = "“"
-	QuoteEnd   = "”"
-)

@@ -1,4 +1,4 @@
-package allowlist
+package withhold
 
 import (
 	"net/netip"
@@ -58,7 +58,7 @@ func anchor(length int, s standing) token {
 }
 
 // tokenAt returns the token that begins at an offset.
-func (v *Vocabulary) tokenAt(field string, at int) token {
+func (v *vocabulary) tokenAt(field string, at int) token {
 	text := field[at:]
 	n := wordLength(text)
 	if n == 0 {
@@ -114,7 +114,7 @@ func symbolsIn(text string) token {
 }
 
 // formLength returns the length of the time, version or address with which a text begins, or 0. word is that of its first word.
-func (v *Vocabulary) formLength(text string, word int) int {
+func (v *vocabulary) formLength(text string, word int) int {
 	if word <= 4 && strings.HasPrefix(text[word:], ":") && strings.Contains(text[:min(len(text), maxWord)], "::") { // other groups may be a key
 		address := text[:len(text)-len(strings.TrimLeft(text, "0123456789abcdef:"))]
 		if _, err := netip.ParseAddr(address); err == nil && strings.Contains(address, "::") {
@@ -134,7 +134,7 @@ func (v *Vocabulary) formLength(text string, word int) int {
 }
 
 // nameIn looks up the name of several words with which a text begins, and then its part before the first dot.
-func (v *Vocabulary) nameIn(text string, word int) (length int, s standing) {
+func (v *vocabulary) nameIn(text string, word int) (length int, s standing) {
 	for length = word; length < min(len(text)-1, maxWord) && isJoiner(rune(text[length])) && isWordByte[text[length+1]]; {
 		length += 1 + wordLength(text[length+1:])
 	}
@@ -147,7 +147,7 @@ func (v *Vocabulary) nameIn(text string, word int) (length int, s standing) {
 }
 
 // isCamelCase reports whether a word consists of known words, as ConnectionRefusedError does.
-func (v *Vocabulary) isCamelCase(word string) bool {
+func (v *vocabulary) isCamelCase(word string) bool {
 	start, longest := 0, 0
 	for end := 1; end <= len(word); end++ {
 		if end < len(word) && (!isUpper(word[end]) || (isUpper(word[end-1]) && (end+1 == len(word) || !isLower(word[end+1])))) {
@@ -163,7 +163,7 @@ func (v *Vocabulary) isCamelCase(word string) bool {
 }
 
 // isCut reports whether a word is the rest of a known one, where a long text was cut.
-func (v *Vocabulary) isCut(before, word, after string) bool {
+func (v *vocabulary) isCut(before, word, after string) bool {
 	if len(word) < minAnchor || (!strings.HasSuffix(before, ellipsis) && !strings.HasPrefix(after, ellipsis)) {
 		return false
 	}

@@ -1,4 +1,4 @@
-package allowlist
+package withhold
 
 import (
 	_ "embed"
@@ -14,13 +14,13 @@ import (
 //go:embed words.txt
 var usualWords string
 
-// List has the usual words of messages, and those that were added. The zero value is ready to use. It is safe for concurrent use.
-type List struct {
+// strictList has the usual words of messages, and those that were added. It is safe for concurrent use.
+type strictList struct {
 	mu    sync.RWMutex
 	added map[string]bool
 }
 
-// usual returns the words that each List has: usualWords, and those in the errors of system calls.
+// usual returns the words that each strictList has: usualWords, and those in the errors of system calls.
 var usual = sync.OnceValue(func() map[string]bool {
 	words := map[string]bool{}
 	text := usualWords
@@ -34,22 +34,17 @@ var usual = sync.OnceValue(func() map[string]bool {
 	return words
 })
 
-// Add adds the words of texts.
-func (l *List) Add(texts ...string) {
+// Add adds the words of a text.
+func (l *strictList) Add(text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.added == nil {
-		l.added = map[string]bool{}
-	}
-	for _, text := range texts {
-		for word := range strings.FieldsFuncSeq(text, isSeparator) {
-			l.added[normalized(word)] = true
-		}
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
+		l.added[normalized(word)] = true
 	}
 }
 
 // ReplaceOthers returns a text with a placeholder for each run of unknown words.
-func (l *List) ReplaceOthers(text string, placeholderFor func(unknown string) string) string {
+func (l *strictList) ReplaceOthers(text string, placeholderFor func(unknown string) string) string {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 
@@ -115,7 +110,7 @@ var (
 // runbook.
 const minKnownLength = 3
 
-func (l *List) wordAt(line string, at span) word {
+func (l *strictList) wordAt(line string, at span) word {
 	text := line[at.from:at.to]
 	key := normalized(text)
 	w := word{span: at, isMinor: minorWord.MatchString(key)}
@@ -141,7 +136,7 @@ func isPartOfIO(line string, at span) bool {
 	return at.to-at.from == 1 && (isIO(at.from) || isIO(at.from-len("i/")))
 }
 
-func (l *List) wordsOf(line string) (words []word) {
+func (l *strictList) wordsOf(line string) (words []word) {
 	end := 0
 	for text := range strings.FieldsFuncSeq(line, isSeparator) {
 		begin := end + strings.Index(line[end:], text)

@@ -1,4 +1,4 @@
-package hardware
+package slowdown
 
 import (
 	"runtime"
@@ -7,15 +7,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// This file measures how long a process waits for a CPU. Both the drill and the agents measure, because the
-// scheduler shares the CPUs among cgroups first: a container can starve while the drill runs freely.
-
 // computeTime is longer than the time slice that a thread gets when it wakes.
 const computeTime = 10 * time.Millisecond
 
-// Slowdown uses 10 ms of CPU time, and returns the ratio of elapsed time to CPU time. It returns 0 if the thread's CPU clock is
+// Measure uses 10 ms of CPU time, and returns the ratio of elapsed time to CPU time. It returns 0 if the thread's CPU clock is
 // unavailable.
-func Slowdown() int {
+func Measure() int {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	begun := time.Now()

@@ -1,4 +1,4 @@
-package allowlist
+package withhold
 
 import (
 	_ "embed"
@@ -26,7 +26,7 @@ const (
 // codes are usual in output, but do not consist of words: a protocol, the symbols of JSON and of a stack trace, and the modes that ls prints.
 const codes = "tlsv1 .(* ; -rw------- -rw-r----- -r-------- drwx------ rw-r--r rwxr-xr-x drwxr-xr-x drwxr-x rwxr-x lrwxrwxrwx drwxrwxrwt drwxrwxr-x rwxrwxr-x rw-rw-r"
 
-// builtIn returns the words that each Vocabulary has.
+// builtIn returns the words that each vocabulary has.
 var builtIn = sync.OnceValue(func() map[string]standing {
 	words := map[string]standing{}
 	for word := range strings.FieldsSeq(commonWords) {
@@ -39,13 +39,13 @@ var builtIn = sync.OnceValue(func() map[string]standing {
 })
 
 const (
-	maxWords  = 200_000 // limits the memory of a Vocabulary; further words stay hidden
+	maxWords  = 200_000 // limits the memory of a vocabulary; further words stay hidden
 	maxWord   = 128     // bytes of the longest word that is looked up
 	minDenied = 4       // bytes of the shortest word that Deny hides
 )
 
-// Vocabulary has the common words of messages, and those that were added. It is safe for concurrent use.
-type Vocabulary struct {
+// vocabulary has the common words of messages, and those that were added. It is safe for concurrent use.
+type vocabulary struct {
 	forms []form
 
 	mu     sync.RWMutex
@@ -53,15 +53,15 @@ type Vocabulary struct {
 	fields map[string]bool     // the texts between blanks, and the runs of symbols, that were added
 }
 
-// NewVocabulary returns a Vocabulary for the output of a drill that starts at a time.
-func NewVocabulary(now time.Time) *Vocabulary {
-	v := &Vocabulary{forms: publicForms(now), words: maps.Clone(builtIn()), fields: map[string]bool{}}
+// newVocabulary returns a vocabulary for the output of a drill that starts at a time.
+func newVocabulary(now time.Time) *vocabulary {
+	v := &vocabulary{forms: publicForms(now), words: maps.Clone(builtIn()), fields: map[string]bool{}}
 	v.Add(codes)
 	return v
 }
 
 // Add adds the words of a text, so that all of it is shown.
-func (v *Vocabulary) Add(text string) {
+func (v *vocabulary) Add(text string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if len(v.words)+len(v.fields) > maxWords {
@@ -78,8 +78,10 @@ func (v *Vocabulary) Add(text string) {
 	}
 }
 
-// AddNames keeps the names of hosts even next to a secret.
-func (v *Vocabulary) AddNames(hosts []string) {
+// LearnHosts is like Learn, for the names of the user's hosts. They are shown even next to a secret.
+func (f *Filter) LearnHosts(hosts ...string) {
+	f.Learn(hosts...)
+	v := f.vocabulary
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for _, host := range hosts {
@@ -87,9 +89,10 @@ func (v *Vocabulary) AddNames(hosts []string) {
 	}
 }
 
-// Deny hides the words of a value even if they are short or common. That excludes numbers, and the words that were added or
+// Deny hides the words of a value even if they are short or common. That excludes numbers, and the words that were learned or
 // that the checks read.
-func (v *Vocabulary) Deny(value string) {
+func (f *Filter) Deny(value string) {
+	v := f.vocabulary
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	for word := range strings.FieldsFuncSeq(value, isSymbol) {
@@ -122,7 +125,7 @@ func unquoted(field string) string { return strings.Trim(field, "\"'`\\();,:") }
 
 // standingOf looks a word up. A short one must be in lower case, in upper case or capitalised, unlike most parts of a password.
 // A name with a version, such as IPv4, is an exception.
-func (v *Vocabulary) standingOf(word string) standing {
+func (v *vocabulary) standingOf(word string) standing {
 	if s := v.words[word]; s != absent || len(word) > maxWord || !strings.ContainsFunc(word, unicode.IsUpper) {
 		return s
 	}
