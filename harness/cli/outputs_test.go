@@ -69,6 +69,16 @@ func TestAnOutputReplacesNoStoredResult(t *testing.T) {
 	s.call("rehearse --report out/r --html ./out/r", exitBroke, "--report and --html name the same file")
 }
 
+func TestAMergeKeepsAReportThatItFindsInADirectory(t *testing.T) {
+	s := newReadyApp(t)
+	if err := os.Mkdir("shards", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	s.call("test --report shards/report.json", exitHeld)
+	s.call("report merge shards lost.json --report shards/report.json", exitBroke)
+	s.call("report merge shards --report shards/report.json", exitHeld)
+}
+
 func TestAFailedMergeLeavesNoOlderReport(t *testing.T) {
 	s := newReadyApp(t)
 	s.call("test --report shard.json --junit r.xml", exitHeld)

@@ -29,8 +29,7 @@ func writeSnapshot(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(err)
 }
 
-// The key and the value that must not be shown. Common prefixes are shown, so this key has
-// another one.
+// The key and the value that must not be shown.
 const (
 	canaryKey   = "/canaries/key-of-anna-7f3a/password"
 	canaryValue = "value-of-anna-hunter2-7f3a"

@@ -57,7 +57,7 @@ func (a *app) mergeCommand() *cobra.Command {
 			if err := out.Check(); err != nil {
 				return err
 			}
-			if err := out.Clear(args...); err != nil {
+			if err := out.Clear(results.Sources(args, results.Report, results.Timeline)...); err != nil {
 				return err
 			}
 			files, err := results.Read(c.Context(), c.InOrStdin(), args, results.Report, results.Timeline)

@@ -4,11 +4,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 )
 
@@ -52,6 +55,26 @@ func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
 		filter := c.plan.prepareMasking(&passwords, c.options)
 		if got := placeholder.ReplaceAllString(filter.Text(passwords.Output(c.text)), ""); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSettingsAreNotMistakenForCode(t *testing.T) {
+	for name, c := range map[string]struct {
+		text    string
+		isShown bool
+	}{
+		"a list of accounts":          {"- name: Backup robot\n  pin: qzvkwmxplrtb\n", false},
+		"a setting under a condition": {"#!/bin/bash\nf() {\n  :\n}\nif true; then\n  UNSEAL=qzvkwmxplrtb\nfi\n", false},
+		"a setting after a short one": {"f() { :; }\ncase $1 in\n*)\n  UNSEAL=qzvkwmxplrtb\nesac\n", false},
+		"a task":                      {"- name: Stop it\n  tags: stop\n  systemd:\n    name: zorblingly\n", true},
+		"a function's variable":       {"stop() {\n  kind=zorblingly\n}\n", true},
+	} {
+		v := vocabulary{filter: withhold.ForSecrets(time.Now()), passwords: new(password.Masker)}
+		v.learnFile("file", c.text)
+		got := v.filter.Text("qzvkwmxplrtb zorblingly")
+		if strings.Contains(got, "qzvkwmxplrtb") || strings.Contains(got, "zorblingly") != c.isShown {
+			t.Errorf("%s: got %q, want the words of code and no setting", name, got)
 		}
 	}
 }

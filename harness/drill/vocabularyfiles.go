@@ -11,10 +11,12 @@ var (
 	// settingName captures the name in a line such as NAME=VALUE, NAME: VALUE or "NAME": VALUE.
 	settingName = lazyregexp.New(`^[\s{-]*(?:(?:export|readonly) +)?"?([A-Z][A-Z\d_]+|[a-z][a-z_.-]+)"? ?(?:=[^=]|: )`)
 	flagList    = lazyregexp.New(`(^|[\s"'])--[a-z]{3}`)
-	// topAssignment matches a line of a script that sets a variable outside of any function.
-	topAssignment = lazyregexp.New(`^((export|readonly|declare( +-\w+)*) +)?\w+=`)
-	// codeFile matches the text of a script, or of a file with Ansible's tasks. Their names are sentences, unlike those in a list of users.
-	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^- name: \S+ [^\s#]|^- (hosts|block|include_\w+|import_\w+|ansible\.[\w.]+):`)
+	// assignment matches a line of a script that sets a variable.
+	assignment = lazyregexp.New(`^\s*((export|readonly|declare( +-\w+)*) +)?\w+=`)
+	// codeFile matches the text of a script, or of a file with Ansible's tasks. A list of accounts has names too, but none of these keys.
+	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^(?:- |- name: .*\n(?:  .*\n)*?  )` +
+		`(block|include_\w+|import_\w+|(ansible|community)\.[\w.]+):|^- hosts:|^- name: .*\n(?:  .*\n)*?  ` +
+		`(tasks|roles|when|register|become|delegate_to|shell|command|systemd|service|copy|file|template|stat|uri|wait_for|set_fact|debug|assert|fail):`)
 
 	variableUse = lazyregexp.New(`\$\{?[A-Z_]+\b`)
 	// plainPath captures a path of ordinary names, also after a variable or in a bucket. The path of a web address does not match.
@@ -41,9 +43,13 @@ func (v vocabulary) learnFile(path, text string) {
 		return
 	}
 
+	isInCode := false // the line belongs to the function or the task that the last line without indentation has opened
 	for i, masked := range strings.Split(v.passwords.Source(path, strings.TrimSpace(text)), "\n") {
-		switch name := topAssignment.FindString(masked); {
-		case name != "" && !strings.Contains(masked, "$("):
+		if line := strings.TrimRight(lines[i], " \r"); line != "" && !strings.ContainsAny(line[:1], " \t#") {
+			isInCode = strings.HasSuffix(line, "{") || strings.HasPrefix(line, "- ")
+		}
+		switch name := assignment.FindString(masked); {
+		case name != "" && !isInCode && !strings.Contains(masked, "$("):
 			v.learnNames(masked)
 			v.denyValue(lines[i][len(name):])
 		case masked != lines[i]:

@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -67,7 +68,10 @@ func (f File) isAt(path string) bool {
 // Clear discards the earlier outputs, except for those that the command reads.
 func (s Set[T]) Clear(inputs ...string) (err error) {
 	for _, f := range s.files {
-		if !slices.ContainsFunc(inputs, f.isAt) {
+		isRead := func(input string) bool {
+			return f.isAt(input) || (harness.InS3(input) && strings.HasPrefix(f.Path, strings.TrimSuffix(input, "/")+"/"))
+		}
+		if !slices.ContainsFunc(inputs, isRead) {
 			err = errors.Join(err, f.Clear())
 		}
 	}

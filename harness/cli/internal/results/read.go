@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -70,6 +71,16 @@ func Read(ctx context.Context, stdin io.Reader, locations []string, names ...str
 		}
 	}
 	return files, nil
+}
+
+// Sources returns the locations, and the files that Read finds in those that are directories.
+func Sources(locations []string, names ...string) []string {
+	sources := slices.Clone(locations)
+	for _, location := range locations {
+		paths, _ := find(location, names) // Read reports the error
+		sources = append(sources, paths...)
+	}
+	return sources
 }
 
 // find returns location itself if it is a file, and otherwise the files with these names below it.

@@ -27,6 +27,17 @@ func filtered(ev harness.Evidence, filter *withhold.Filter) *harness.Evidence {
 	return new(r.Withhold(stored.Decide(&ev)))
 }
 
+// curl looks up a misplaced word as a host, and some tokens have a dot.
+func TestATokenThatWasTakenForAHostIsWithheld(t *testing.T) {
+	const token, server = "hvs.CAESIq7Zk2Xw9Lm4Rt8Vb1Np", "zorbvault.qqcorp"
+	r := &Recorder{Output: withhold.ForSecrets(time.Now())}
+	var ev harness.Evidence
+	ev.Runbook.Lacks = []harness.Lack{{Kind: harness.LacksNetwork, Name: token}, {Kind: harness.LacksNetwork, Name: server}}
+	if got := r.Withhold(ev).Runbook.Lacks; strings.Contains(got[0].Name, "CAESI") || got[1].Name != server {
+		t.Errorf("got %+v, want the server and not the token", got)
+	}
+}
+
 func TestValueIsWithheldWhereverAProgramIsQuoted(t *testing.T) {
 	const v = "hunter2"
 	failure := harness.StepFailure{Task: v, Command: v, Expanded: v, Output: v, FirstError: v}

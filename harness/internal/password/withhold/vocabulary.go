@@ -80,6 +80,9 @@ func (v *vocabulary) Add(text string) {
 
 // LearnHosts is like Learn, for the names of the user's hosts. They are shown even next to a secret.
 func (f *Filter) LearnHosts(hosts ...string) {
+	if f == nil {
+		return
+	}
 	f.Learn(hosts...)
 	v := f.vocabulary
 	v.mu.Lock()
