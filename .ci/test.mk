@@ -1,6 +1,6 @@
 # The tests. harness/README.md says what each target runs. fixtures/internal/shards finds the tests and runs them.
 
-.PHONY: short test test-ci test-all test-starters soak recordings mutants base-image other-programs
+.PHONY: short test test-ci test-all test-starters soak recordings base-image other-programs
 
 # `make lint` vets.
 GOTEST := $(GO) test -count=1 -vet=off
@@ -44,12 +44,6 @@ test-starters: kubernetes
 recordings: $(if $(PART),compile-tests)
 	@test -n '$(PART)' || { echo "make recordings needs the cases that a change affects, as in PART=talos or PART=unrecorded" >&2; exit 1; }
 	$(SHARDS) -record -specs='recorded && ($(PART))'
-
-# Drops operands from the conditions that decide verdicts, and lists those that no test misses.
-MUTATED := ./harness/check/... ./harness/internal/verdict/stored/... ./harness/internal/verdict/lack/... ./harness/internal/backup/snapshot/...
-REPLAY  := ./scenarios -test.run=^TestScenarios$$ -ginkgo.label-filter=replay -ginkgo.fail-fast
-mutants:
-	$(GO) run ./fixtures/internal/mutants $(SEED:%=-seed=%) $(COUNT:%=-count=%) -only='$(ONLY)' -then='$(REPLAY)' $(MUTATED)
 
 # The image on which tests build real hosts. Without it those tests are skipped.
 BASE_IMAGE := fixtures/debian/base-image.sh
