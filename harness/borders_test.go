@@ -165,7 +165,11 @@ var borders = []border{
 		why: "the server that remote players reach starts no process, and knows neither drills nor the engine",
 	},
 	{
-		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"ours/...", "outside/...", "net", "net/http"},
+		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"net"},
+		why: "what runs a program of the operator's own opens no connection; it reaches net only because a harness.Host can dial",
+	},
+	{
+		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"ours/...", "outside/...", "net/http"},
 		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/owner", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},

@@ -23,4 +23,19 @@ type Strike interface {
 	Render(text, on string) (string, error)
 	// AwaitBackup waits until the backup job has begun and finished a valid backup. It is an error if there is no such job.
 	AwaitBackup(ctx context.Context) error
+
+	// Move powers hosts off, and on again at new addresses.
+	Move(ctx context.Context, hosts []Host) error
+	// ExpireCertificates replaces a host's certificates with expired ones from the cluster's CA.
+	ExpireCertificates(ctx context.Context, h Host) error
+	// ReducesQuota reports whether the drill reduces the storage quota.
+	ReducesQuota() bool
+	// FillQuota writes to key through a host, with the cluster's TLS and login, until the quota is exceeded. It is only for a
+	// drill that reduces the quota.
+	FillQuota(ctx context.Context, through Host, key string) error
+
+	// SetDeletion records a deletion of keys.
+	SetDeletion(Deletion)
+	// AddWitness counts a key that a fault has written under WitnessPrefix.
+	AddWitness()
 }

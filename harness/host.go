@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"net"
+	"os"
 	"syscall"
 	"time"
 )
@@ -63,12 +65,21 @@ type Host interface {
 
 	// Upload writes a file, creating its parent directories, atomically (by rename).
 	Upload(ctx context.Context, path string, mode fs.FileMode, content io.Reader) error
+	// Place is like Upload, but creates a hard link if the host's disk is directly accessible. A write on the host may then
+	// change file, so it must not be used for anything else.
+	Place(ctx context.Context, path string, mode fs.FileMode, file *os.File) error
 	// Download copies a file's content to w.
 	Download(ctx context.Context, path string, w io.Writer) error
 	// UploadTree unpacks a tar stream under dir. It refuses entries that would land outside dir.
 	UploadTree(ctx context.Context, dir string, tar io.Reader) error
 	// DownloadTree writes dir as a tar stream, names relative to dir.
 	DownloadTree(ctx context.Context, dir string, w io.Writer) error
+
+	// Dial connects to a TCP address from inside the host, and so also reaches the ports on its 127.0.0.1. ctx applies only to
+	// establishing the connection.
+	Dial(ctx context.Context, address string) (net.Conn, error)
+	// Slowdown measures by which factor other load delays the host's processes.
+	Slowdown(ctx context.Context) (factor int, err error)
 
 	// Signal sends a signal to the etcd process. It is an error if none runs.
 	Signal(ctx context.Context, sig syscall.Signal) error

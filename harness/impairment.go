@@ -47,6 +47,17 @@ type Impairable interface {
 	Heal(context.Context) error
 	// Impairments returns the active impairments.
 	Impairments() []Impairment
+	// DiskSpace returns the usage of the disk. It is an error if the host has no disk faults.
+	DiskSpace(context.Context) (DiskUsage, error)
+	// IsFull reports whether a fault has left no space on the disk.
+	IsFull() bool
+}
+
+// DiskUsage describes the space on a host's disk, in bytes.
+type DiskUsage struct {
+	Mount          string // DiskMount, unless a system container keeps its data elsewhere
+	Capacity, Used int64  // see DiskFault.Capacity
+	RealFree       int64  // free space on the local file system that backs the disk
 }
 
 // Impairment is a lasting fault of one host's network or disk.

@@ -99,9 +99,6 @@ type Dataset struct {
 // rest of its name in upper case, so that searching the database file for the value does not match the name.
 const WitnessPrefix = "/firedrill-witness/"
 
-// WitnessCounter is a Strike that counts the keys which faults have written under WitnessPrefix.
-type WitnessCounter interface{ AddWitness() }
-
 // LeaseView is one lease as the cluster reports it.
 type LeaseView struct {
 	ID        int64         `json:"id"`

@@ -86,11 +86,4 @@ type JobTrace struct {
 	// Line is the command at fault, if that is known. It is derived from Commands when the evidence is evaluated.
 	Line   TracedCommand `json:"line,omitzero"`
 	Output string        `json:"output,omitempty"` // the end of the job's errors and of its output
-	// Created are the paths of its service's sandbox that the drill has created as directories. Only older versions recorded them.
-	Created []string `json:"created,omitempty"`
-
-	// Older versions recorded these conclusions in the place of Line, Output and Created.
-	TestsMount  bool   `json:"tests_mount,omitempty"`   // the job tested for a mount
-	EndedAtTest bool   `json:"ended_at_test,omitempty"` // its first run ended at a test, without a message
-	NotAFile    string `json:"not_a_file,omitempty"`    // it used this created directory as a file
 }

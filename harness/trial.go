@@ -46,6 +46,10 @@ type Recovered interface {
 	// Look queries each host for its view once. Unlike Members, it does not retry after a timeout, because lost hosts may never
 	// respond.
 	Look(ctx context.Context, hosts []Host) []MemberView
+	// ExtraTime is how much longer than usual the members may need, because of their settings or the size of their data.
+	ExtraTime() time.Duration
+	// NeedsManualStart reports whether an operator has always had to start etcd on a host after a reboot.
+	NeedsManualStart(host string) bool
 }
 
 // TrialRecord is the evidence of one post-recovery test.

@@ -14,15 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/livecluster"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
-var (
-	_ optional.ManuallyStarted = livecluster.Recovered{}
-	_ optional.Paced           = livecluster.Recovered{}
-	_ trial.Hashed             = livecluster.Recovered{}
-)
+var _ trial.Hashed = livecluster.Recovered{}
 
 // runTrials runs the post-recovery tests (trials) that the scenario's checks need. Tests for required checks come before those
 // for hazards, which may break the cluster, and restarts come before the loss of a member. The lost hosts are powered on last,

@@ -8,7 +8,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/tlsprobe"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // probeMembers tests whether the ports of the responding members serve clients without credentials, if a check needs that. It
@@ -23,8 +22,8 @@ func (d *drill) probeMembers(ctx context.Context, hosts []harness.Host, views []
 		if responds {
 			views[i].Quota = cmp.Or(views[i].Quota, d.site.QuotaOn(h.Name(), config))
 		}
-		if from, ok := h.(optional.Dialer); ok && d.runsCheck(check.CredentialsRequired{}) {
-			ports = append(ports, tlsprobe.TryPorts(ctx, h.Name(), from, config)...)
+		if d.runsCheck(check.CredentialsRequired{}) {
+			ports = append(ports, tlsprobe.TryPorts(ctx, h, config)...)
 		}
 	}
 	return ports

@@ -2,13 +2,11 @@ package fault
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
@@ -26,15 +24,17 @@ func (ChangeAddresses) Needs() harness.Faultable { return harness.Faultable{Addr
 
 // Inject returns when the hosts are up, and their supervisors have started etcd with its old settings.
 func (f ChangeAddresses) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	site, ok := s.(optional.Mover)
 	hosts, err := s.Select(ctx, harness.Everyone)
-	if !ok || err != nil || len(hosts) == 0 {
-		return nil, errors.Join(fmt.Errorf("%s: this fault can only be injected in a drill", f), err)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", f, err)
+	}
+	if len(hosts) == 0 {
+		return nil, fmt.Errorf("%s: the cluster has no host", f)
 	}
 	if err := f.stop(ctx, s, hosts); err != nil {
 		return nil, err
 	}
-	if err := site.Move(ctx, hosts); err != nil {
+	if err := s.Move(ctx, hosts); err != nil {
 		return nil, fmt.Errorf("%s: %w", f, err)
 	}
 	return onEachHost(ctx, s, f, harness.Everyone, supervisor.Resume)

@@ -61,9 +61,7 @@ func (f FlipBitInDatabase) Inject(ctx context.Context, s harness.Strike) ([]stri
 		if err := supervisor.Run(ctx, h, tool+"put "+key+" "+value); err != nil {
 			return err
 		}
-		if counter, ok := s.(harness.WitnessCounter); ok {
-			counter.AddWitness()
-		}
+		s.AddWitness()
 		// Retry the flip, because etcd writes its database only every 100 ms, and may have a copy of the page in memory.
 		return wait.UntilOr(ctx, 4*wait.Often, "etcd returns the damaged value", func(ctx context.Context) (bool, string, error) {
 			if err := flipValue(ctx, h, value); err != nil {

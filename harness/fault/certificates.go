@@ -2,11 +2,9 @@ package fault
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 )
 
@@ -20,12 +18,8 @@ func (f ExpireCertificates) String() string {
 
 // Inject returns when a new etcd runs.
 func (f ExpireCertificates) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	authority, ok := s.(optional.Expirer)
-	if !ok {
-		return nil, fmt.Errorf("%s: %w", f, errors.ErrUnsupported)
-	}
 	return onEachHost(ctx, s, f, f.Who, func(ctx context.Context, h harness.Host) error {
-		if err := authority.ExpireCertificates(ctx, h); err != nil {
+		if err := s.ExpireCertificates(ctx, h); err != nil {
 			return err
 		}
 		if err := kill(ctx, h); err != nil {

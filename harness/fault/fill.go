@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -38,7 +37,7 @@ const (
 )
 
 func (f FillDisk) fill(ctx context.Context, h harness.Host) error {
-	host, ok := h.(optional.Fillable)
+	host, ok := h.(harness.Impairable)
 	if !ok {
 		return errors.New("this runtime does not support disk faults")
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -67,9 +66,7 @@ func deletePrefix(ctx context.Context, s harness.Strike, h harness.Host) error {
 	if err := json.Unmarshal([]byte(out), &answer); err != nil {
 		return fmt.Errorf("read the output of etcdctl del: %w", err)
 	}
-	if recorder, ok := s.(optional.DeletionRecorder); ok {
-		recorder.SetDeletion(harness.Deletion{Revision: answer.Header.Revision, Keys: answer.Deleted})
-	}
+	s.SetDeletion(harness.Deletion{Revision: answer.Header.Revision, Keys: answer.Deleted})
 	return nil
 }
 

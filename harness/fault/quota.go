@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // ExceedQuota writes one key again and again until etcd raises the alarm NOSPACE, and deletes it. Its old revisions fill the
@@ -25,8 +24,8 @@ const fillBytes = 64 << 10
 
 // Inject returns when etcd refuses writes.
 func (f ExceedQuota) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
-	if filler, ok := s.(optional.QuotaFiller); ok && filler.ReducesQuota() {
-		return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return filler.FillQuota(ctx, h, ownKey) })
+	if s.ReducesQuota() {
+		return onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error { return s.FillQuota(ctx, h, ownKey) })
 	}
 
 	key := base64.StdEncoding.EncodeToString([]byte(ownKey))

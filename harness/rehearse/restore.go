@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"syscall"
@@ -74,12 +73,7 @@ func (r *rehearsal) restoreOn(ctx context.Context, m *member) (err error) {
 
 	const mode = 0o400
 	begun := time.Now()
-	if p, ok := m.Host.(optional.Placer); ok {
-		err = p.Place(ctx, snapshotPath, mode, r.scratch)
-	} else {
-		err = m.Upload(ctx, snapshotPath, mode, io.NewSectionReader(r.scratch, 0, r.report.Source.Bytes))
-	}
-	if err != nil {
+	if err := m.Place(ctx, snapshotPath, mode, r.scratch); err != nil {
 		return err
 	}
 	m.report.Place = milliseconds(time.Since(begun))

@@ -14,7 +14,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/lifecycle"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
@@ -46,12 +45,7 @@ type Host struct {
 	changed chan struct{} // closed and replaced when latest, link or down change
 }
 
-var (
-	_ harness.Host           = (*Host)(nil)
-	_ optional.Dialer        = (*Host)(nil)
-	_ optional.Placer        = (*Host)(nil)
-	_ optional.SlowdownMeter = (*Host)(nil)
-)
+var _ harness.Host = (*Host)(nil)
 
 // NewHost powers a machine on and returns once its agent has responded. spec.Event then receives every event on the host,
 // including earlier ones, and spec.Log receives etcd's log. If NewHost fails, it powers the machine off again.

@@ -14,8 +14,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/network"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // conditions describes the active network and disk faults to one agent.
@@ -33,7 +31,7 @@ type impairments struct {
 	of map[*Host][]harness.Impairment
 }
 
-var _ optional.Fillable = (*Host)(nil)
+var _ harness.Impairable = (*Host)(nil)
 
 // Faultable returns the parts that can fail.
 func (h *Host) Faultable() harness.Faultable { return h.spec.Faultable }
@@ -66,7 +64,7 @@ func (h *Host) IsFull() bool {
 const walSegment = 64_000_000
 
 // DiskSpace returns the usage of the host's fault-injection file system.
-func (h *Host) DiskSpace(ctx context.Context) (space diskspace.Usage, err error) {
+func (h *Host) DiskSpace(ctx context.Context) (space harness.DiskUsage, err error) {
 	var text bytes.Buffer
 	if _, err := h.ask(ctx, "measure the disk of", request{Verb: verbDiskSpace}, harness.Streams{Out: &text}); err != nil {
 		return space, err

@@ -10,13 +10,10 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // realHost implements realhost.Host.
 type realHost struct{ *Host }
-
-var _ optional.StartCounter = realHost{}
 
 func (h realHost) StartEtcd(ctx context.Context) error {
 	_, err := h.ask(ctx, "start etcd on", request{Verb: verbStartEtcd}, harness.Streams{})

@@ -46,7 +46,7 @@ const (
 	verbEtcd         verb = "etcd"  // outputs a lifecycle.Status as JSON
 	verbWatch        verb = "watch" // every lifecycle.Status as JSON
 	verbConditions   verb = "conditions"
-	verbDiskSpace    verb = "disk-space" // outputs a diskspace.Usage as JSON
+	verbDiskSpace    verb = "disk-space" // outputs a harness.DiskUsage as JSON
 	verbInspect      verb = "inspect"    // outputs an realhost.EtcdFiles as JSON
 	verbSlowdown     verb = "slowdown"   // outputs the result of slowdown.Measure
 	verbLog          verb = "log"

@@ -10,7 +10,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 )
 
 // Inject applies a fault, records it, and returns the hosts that it damaged. by names who requested the fault, and is "" for
@@ -45,13 +44,6 @@ type strike struct {
 	// initialOnly excludes hosts that a team created before the fault, because nothing runs on them.
 	initialOnly bool
 }
-
-var (
-	_ harness.WitnessCounter    = strike{}
-	_ optional.DeletionRecorder = strike{}
-	_ optional.Expirer          = strike{}
-	_ optional.Mover            = strike{}
-)
 
 func (s strike) Render(text, on string) (string, error) { return s.site.Hosts.Render(text, on) }
 func (s strike) AwaitBackup(ctx context.Context) error  { return s.site.Backups.AwaitAnother(ctx) }

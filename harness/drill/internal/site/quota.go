@@ -13,7 +13,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -25,8 +24,6 @@ func (s *Site) QuotaOn(host string, config *etcdconfig.Config) int64 {
 	given := settings.Quota(config.Get(settings.QuotaFlag))
 	return settings.ReducedQuotaOn(host, s.Recorder.Evidence().ReducedQuotas).InForce(given)
 }
-
-var _ optional.QuotaFiller = strike{}
 
 const (
 	// revisionBytes is the size of each value. Small values make thousands of revisions, so that a compaction also frees space if

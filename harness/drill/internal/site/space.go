@@ -7,8 +7,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -21,7 +19,7 @@ func (s *Site) describeActiveFault(ctx context.Context, host string, etcd harnes
 	if i.Disk != nil && !s.usesFaultyDisk(host, etcd) {
 		return "", nil
 	}
-	meter, ok := s.Hosts.Named(host).(diskspace.Meter)
+	meter, ok := s.Hosts.Named(host).(harness.Impairable)
 	if !ok || i.Disk == nil || i.Disk.Capacity == 0 {
 		return i.Text, nil
 	}
@@ -59,6 +57,6 @@ func (s *Site) recordDurableDirs(host string, etcd harness.EtcdState) {
 
 // FilledByFault reports whether a fault explains that there is no space on a host.
 func FilledByFault(h harness.Host) bool {
-	full, ok := h.(optional.Fillable)
+	full, ok := h.(harness.Impairable)
 	return ok && full.IsFull()
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 // smallDisk is a host whose disk has a capacity of 100 bytes.
@@ -24,8 +23,8 @@ func (smallDisk) Impairments() []harness.Impairment {
 	return []harness.Impairment{{Text: "a small disk", Disk: &harness.DiskFault{Capacity: 100}}}
 }
 
-func (d smallDisk) DiskSpace(context.Context) (diskspace.Usage, error) {
-	return diskspace.Usage{Mount: harness.DiskMount, Capacity: 100, Used: d.used}, d.err
+func (d smallDisk) DiskSpace(context.Context) (harness.DiskUsage, error) {
+	return harness.DiskUsage{Mount: harness.DiskMount, Capacity: 100, Used: d.used}, d.err
 }
 
 func TestASmallDiskIsHealedOnlyIfItWasSeenToHaveRoom(t *testing.T) {

@@ -16,7 +16,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -35,11 +34,11 @@ var (
 )
 
 // TryPorts sends a request without credentials to each client and peer TCP port in config, and reports which ports serve it.
-func TryPorts(ctx context.Context, host string, from optional.Dialer, config *etcdconfig.Config) (tries []harness.PortTry) {
+func TryPorts(ctx context.Context, from harness.Host, config *etcdconfig.Config) (tries []harness.PortTry) {
 	for _, kind := range []portKind{grpcPort, gatewayPort, peerPort} {
 		for _, url := range config.List(kind.setting) {
 			if strings.HasPrefix(url, "http") {
-				try := harness.PortTry{Host: host, URL: url, Peer: kind == peerPort, Local: settings.Loopback(url)}
+				try := harness.PortTry{Host: from.Name(), URL: url, Peer: kind == peerPort, Local: settings.Loopback(url)}
 				try.Served, try.Error = kind.ask(ctx, from, ownAddress.ReplaceAllString(url, "//127.0.0.1:"))
 				tries = append(tries, try)
 			}
@@ -49,7 +48,7 @@ func TryPorts(ctx context.Context, host string, from optional.Dialer, config *et
 }
 
 // ask sends the request. If the port neither serves nor refuses it, unknown says why.
-func (k portKind) ask(ctx context.Context, from optional.Dialer, url string) (served bool, unknown string) {
+func (k portKind) ask(ctx context.Context, from harness.Host, url string) (served bool, unknown string) {
 	var demanded atomic.Bool // etcd asks for a certificate only if it requires one (ServerConfig in client/pkg/transport)
 	transport := &http.Transport{
 		Protocols: new(http.Protocols), DisableKeepAlives: true,

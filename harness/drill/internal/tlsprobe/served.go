@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
@@ -86,10 +85,7 @@ func refusal(c *site.Certificates, chain []*x509.Certificate, advertised, listen
 // handshake returns the certificates that the port at a URL serves on its host, whether or not they are valid.
 func handshake(ctx context.Context, h harness.Host, port string) (seen harness.Certificate, chain []*x509.Certificate) {
 	seen = harness.Certificate{Host: h.Name(), Place: port}
-	err := errors.ErrUnsupported
-	if from, ok := h.(optional.Dialer); ok {
-		chain, err = servedAt(ctx, from, port)
-	}
+	chain, err := servedAt(ctx, h, port)
 	if len(chain) == 0 {
 		seen.Error = err.Error()
 		return seen, nil
@@ -100,7 +96,7 @@ func handshake(ctx context.Context, h harness.Host, port string) (seen harness.C
 
 // servedAt returns the certificate chain that is served at a URL. It may also return an error, because etcd sends its
 // certificate before it requires the client's.
-func servedAt(ctx context.Context, from optional.Dialer, port string) (chain []*x509.Certificate, err error) {
+func servedAt(ctx context.Context, from harness.Host, port string) (chain []*x509.Certificate, err error) {
 	u, err := url.Parse(port)
 	if err != nil {
 		return nil, err

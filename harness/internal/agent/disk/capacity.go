@@ -12,7 +12,7 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // usage tracks the space that files occupy on the simulated disk. Each file counts with its size rounded up to whole pages,
@@ -90,10 +90,10 @@ func (f *file) onWriteTo(end int64) syscall.Errno {
 	return f.grow(inPages(end) - inPages(size))
 }
 
-func (s *fileSystem) space() (diskspace.Usage, error) {
+func (s *fileSystem) space() (harness.DiskUsage, error) {
 	var below syscall.Statfs_t
 	err := syscall.Statfs(s.usage.dir, &below)
-	return diskspace.Usage{Capacity: s.fault.Load().Capacity, Used: s.usage.measure(), RealFree: int64(below.Bavail) * below.Bsize}, err
+	return harness.DiskUsage{Capacity: s.fault.Load().Capacity, Used: s.usage.measure(), RealFree: int64(below.Bavail) * below.Bsize}, err
 }
 
 // Statfs reports the simulated capacity, if one is set, to tools such as df.

@@ -16,7 +16,6 @@ import (
 	"github.com/hanwen/go-fuse/v2/fs"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 // Device is the path of the FUSE device.
@@ -40,7 +39,7 @@ type request struct {
 // answer is a line on the server's standard output.
 type answer struct {
 	Problem string
-	Space   diskspace.Usage
+	Space   harness.DiskUsage
 }
 
 // Disk is a mounted file system.
@@ -104,7 +103,7 @@ func (d *Disk) Set(f harness.DiskFault) error { return d.ask(request{Fault: &f},
 func (d *Disk) Sync() error { return d.ask(request{}, new(answer)) }
 
 // Space returns the disk usage. The Mount field is left empty, because the server does not know the mount point.
-func (d *Disk) Space() (diskspace.Usage, error) {
+func (d *Disk) Space() (harness.DiskUsage, error) {
 	var a answer
 	err := d.ask(request{Measure: true}, &a)
 	return a.Space, err

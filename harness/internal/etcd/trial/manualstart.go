@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
@@ -12,13 +11,9 @@ import (
 // startManually starts etcd's container on those of the rebooted hosts where an operator has always done that. A start that fails
 // is a result of the test, so it only adds a note to the record.
 func startManually(ctx context.Context, r harness.Recovered, record *harness.TrialRecord, rebooted ...harness.Host) {
-	cluster, ok := r.(optional.ManuallyStarted)
-	if !ok {
-		return
-	}
 	for _, h := range rebooted {
 		host, isReal := h.(realhost.Host)
-		if !isReal || !cluster.NeedsManualStart(h.Name()) {
+		if !isReal || !r.NeedsManualStart(h.Name()) {
 			continue
 		}
 		if err := startContainer(ctx, host); err != nil {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
@@ -44,10 +43,7 @@ const (
 
 // limit returns the usual time limit, plus any extra time that the members of r need.
 func limit(r harness.Recovered, usual time.Duration) time.Duration {
-	if members, ok := r.(optional.Paced); ok {
-		return usual + members.ExtraTime()
-	}
-	return usual
+	return usual + r.ExtraTime()
 }
 
 // KillOneMember powers off the leader's host, and writes through the other members. Losing the leader is the strictest test,

@@ -85,14 +85,13 @@ type Host interface {
 	StartEtcd(context.Context) error
 	// StopEtcd has the supervisor stop etcd, as an operator would, and waits until it has ended.
 	StopEtcd(context.Context) error
+	// ForgetStarts resets the counts of starts and exits in the host's harness.EtcdState.
+	ForgetStarts(context.Context) error
 	// EtcdRuns reports whether etcd was running according to the agent's last report. It sends no request.
 	EtcdRuns() bool
 	// HandleCalls registers a handler that is called in a new goroutine for each connection to BastionSocket, even after a
 	// reboot. The handler must close the connection. Without a handler, connections are closed at once.
 	HandleCalls(handle func(net.Conn))
-	// Dial connects to a TCP address of the host itself. The host's network relay treats the connection as client traffic. ctx
-	// applies only to dialing.
-	Dial(ctx context.Context, address string) (net.Conn, error)
 }
 
 // Power lets the code that powers a system container on and off (an agent.Power) obtain the container's Host. Package agent

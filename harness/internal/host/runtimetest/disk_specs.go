@@ -14,7 +14,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/fault"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 )
 
 func (b *bench) failingDisk(ctx SpecContext) {
@@ -44,7 +43,7 @@ func (b *bench) fullDisk(ctx SpecContext) {
 	hosts := b.faultable(ctx, harness.Faultable{Disk: true}, 1)
 	m1 := hosts[0]
 	free := func() int64 {
-		space, err := m1.(diskspace.Meter).DiskSpace(ctx)
+		space, err := m1.(harness.Impairable).DiskSpace(ctx)
 		Expect(err).NotTo(HaveOccurred())
 		return space.Capacity - space.Used
 	}

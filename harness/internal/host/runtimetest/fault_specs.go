@@ -77,7 +77,17 @@ func (s faultTargets) Render(text, on string) (string, error) {
 	return desk.Render(text, on)
 }
 
-func (faultTargets) AwaitBackup(context.Context) error { return errors.ErrUnsupported }
+func (faultTargets) AwaitBackup(context.Context) error          { return errors.ErrUnsupported }
+func (faultTargets) Move(context.Context, []harness.Host) error { return errors.ErrUnsupported }
+func (faultTargets) ExpireCertificates(context.Context, harness.Host) error {
+	return errors.ErrUnsupported
+}
+func (faultTargets) FillQuota(context.Context, harness.Host, string) error {
+	return errors.ErrUnsupported
+}
+func (faultTargets) ReducesQuota() bool           { return false }
+func (faultTargets) SetDeletion(harness.Deletion) {}
+func (faultTargets) AddWitness()                  {}
 
 func (s faultTargets) inject(ctx context.Context, f harness.Fault) {
 	GinkgoHelper()

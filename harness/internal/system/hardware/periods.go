@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/delay"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
@@ -95,11 +94,7 @@ func (w *Watch) measureHost(ctx context.Context, host harness.Host, from time.Du
 
 // slowdownOn returns 0 for a host that cannot measure, for example because it is off.
 func slowdownOn(ctx context.Context, host harness.Host) int {
-	meter, ok := host.(optional.SlowdownMeter)
-	if !ok {
-		return 0
-	}
-	factor, err := meter.Slowdown(ctx)
+	factor, err := host.Slowdown(ctx)
 	if err != nil {
 		return 0
 	}

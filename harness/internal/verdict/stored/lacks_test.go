@@ -72,7 +72,7 @@ func TestEvidenceWithoutSightingsKeepsItsDecision(t *testing.T) {
 }
 
 func TestABackupJobWithoutAFailureHasNoLack(t *testing.T) {
-	for _, job := range []*harness.BackupJobRecord{nil, {Trace: &harness.JobTrace{TestsMount: true}}} {
+	for _, job := range []*harness.BackupJobRecord{nil, {Trace: &harness.JobTrace{WroteNothing: true}}} {
 		if got := withLacks(&harness.Evidence{BackupJob: job}).BackupJob; got != job {
 			t.Errorf("got %+v, want %+v", got, job)
 		}

@@ -14,7 +14,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -232,8 +231,8 @@ func (p *Provider) undoFirstStart(ctx context.Context, h harness.Host, failed bo
 	if err := runBash(ctx, h, script); err != nil {
 		return fmt.Errorf("remove the data of the first start: %w", err)
 	}
-	if counter, ok := h.(optional.StartCounter); ok {
-		return counter.ForgetStarts(ctx) // or else the next exit would look like a crash loop
+	if host, ok := h.(realhost.Host); ok {
+		return host.ForgetStarts(ctx) // or else the next exit would look like a crash loop
 	}
 	return nil
 }

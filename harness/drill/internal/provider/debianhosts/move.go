@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
@@ -45,7 +44,7 @@ func (p *Provider) AfterMove(ctx context.Context, hosts []harness.Host, _ string
 func (p *Provider) awaitSSH(ctx context.Context, h harness.Host) error {
 	address := net.JoinHostPort(h.PeerAddress(), fmt.Sprint(p.layout.SSHPort))
 	return wait.Until(ctx, wait.Often, "sshd on "+h.Name()+" listens at "+address, func(ctx context.Context) (bool, string) {
-		conn, err := h.(optional.Dialer).Dial(ctx, address)
+		conn, err := h.Dial(ctx, address)
 		if err != nil {
 			return false, err.Error()
 		}

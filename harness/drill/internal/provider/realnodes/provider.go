@@ -11,7 +11,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/kubeobserve"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -62,6 +61,6 @@ func download(ctx context.Context, h harness.Host, file string) ([]byte, error) 
 // dialAPIServer returns a function that connects to the API server's port of a machine.
 func dialAPIServer(h harness.Host) func(context.Context) (net.Conn, error) {
 	return func(ctx context.Context) (net.Conn, error) {
-		return h.(optional.Dialer).Dial(ctx, net.JoinHostPort(h.PeerAddress(), layout.APIServerPort))
+		return h.Dial(ctx, net.JoinHostPort(h.PeerAddress(), layout.APIServerPort))
 	}
 }
