@@ -1,7 +1,6 @@
 package reports
 
 import (
-	_ "embed"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -11,13 +10,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
-
-//go:embed comparison.schema.json
-var comparisonSchema []byte
-
-// ComparisonSchema is the JSON Schema (draft 2020-12) of a Comparison. It
-// documents every key, with its unit.
-func ComparisonSchema() []byte { return comparisonSchema }
 
 // Comparison compares a game day (Team) with a run of the documented procedure (Book) for the same scenario and seed. A seed
 // reproduces the random choices but not the timing, so repeating either run gives slightly different measurements.

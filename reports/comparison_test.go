@@ -197,7 +197,7 @@ func TestCompareMarksUnfitFigures(t *testing.T) {
 
 func TestComparisonsFollowTheirSchema(t *testing.T) {
 	team, book := teamAndBook(t)
-	follows(t, reports.ComparisonSchema(), "full", encoded(t, compared(t, team, book)))
+	follows(t, comparisonSchema, "full", encoded(t, compared(t, team, book)))
 	team.Unfit, team.OutageOpen, team.Directory = []string{"busy"}, true, "firedrill-runs/x"
-	follows(t, reports.ComparisonSchema(), "odd", encoded(t, compared(t, team, book)))
+	follows(t, comparisonSchema, "odd", encoded(t, compared(t, team, book)))
 }

@@ -103,7 +103,7 @@ func TestAMemberThatIsDownHasItsLastChange(t *testing.T) {
 
 	effect("run.sh:7", "m1", harness.ObjectConfiguration, "/etc/default/etcd", harness.ChangeModified, "ETCD_DEBUG=true")
 	g.Expect(down()).To(And(HaveField("LastChange.Line", 7), HaveField("EarlierChanges", HaveExactElements(HaveField("Line", 2)))))
-	follows(t, reports.Schema(), "facts", encoded(t, violatedBy(ev)))
+	follows(t, reportSchema, "facts", encoded(t, violatedBy(ev)))
 }
 
 func TestSourceHasTheTimeTheExitsAndTheEffectsOfEachLine(t *testing.T) {
@@ -124,7 +124,7 @@ func TestSourceHasTheTimeTheExitsAndTheEffectsOfEachLine(t *testing.T) {
 		And(HaveField("Exits", exits), HaveField("Effects", HaveExactElements(HaveField("Host", "db-1")))),
 		Equal(reports.SourceLine{Line: 2, Took: 12, Exits: exits}),
 		Equal(reports.SourceLine{Line: 3, Took: 3000})))
-	follows(t, reports.Schema(), "source", encoded(t, r))
+	follows(t, reportSchema, "source", encoded(t, r))
 }
 
 // addCall adds a step with one call, on m1.

@@ -1,7 +1,6 @@
 package reports
 
 import (
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,13 +17,6 @@ const RehearsalSchemaVersion = 1
 
 // RehearsalKind is the value of Rehearsal.Kind.
 const RehearsalKind = "rehearsal"
-
-//go:embed rehearsal.schema.json
-var rehearsalSchema []byte
-
-// RehearsalSchema is the JSON Schema (draft 2020-12) of what `firedrill
-// rehearse --json` prints. It documents every key, with its unit.
-func RehearsalSchema() []byte { return rehearsalSchema }
 
 // Rehearsal is the result of restoring one snapshot into a temporary cluster. Values that were not observed are omitted, never
 // 0. It contains no etcd keys or values.

@@ -36,7 +36,7 @@ func TestRehearsalsFollowTheirSchema(t *testing.T) {
 	empty := reports.Rehearsal{Schema: 1, Kind: reports.RehearsalKind, ID: "x", Runtime: "process", Members: 1, Hosts: []reports.RehearsedHost{}, Findings: []harness.Finding{}, Machine: reports.Machine{CPUs: 1, OS: "linux/amd64"}}
 	for name, r := range map[string]reports.Rehearsal{"full": fullRehearsal(), "empty": empty} {
 		text := encoded(t, r)
-		follows(t, reports.RehearsalSchema(), name, text)
+		follows(t, rehearsalSchema, name, text)
 		again, err := reports.DecodeRehearsal(strings.NewReader(text))
 		if err != nil {
 			t.Fatal(err)

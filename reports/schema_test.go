@@ -2,6 +2,7 @@ package reports_test
 
 import (
 	"bytes"
+	_ "embed"
 	"encoding/json"
 	"io"
 	"reflect"
@@ -15,6 +16,21 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/trend"
 )
+
+//go:embed schema.json
+var reportSchema []byte
+
+//go:embed comparison.schema.json
+var comparisonSchema []byte
+
+//go:embed rehearsal.schema.json
+var rehearsalSchema []byte
+
+//go:embed policy/schema.json
+var sweepSchema []byte
+
+//go:embed trend/schema.json
+var trendSchema []byte
 
 func encoded(t *testing.T, r interface{ Encode(io.Writer) error }) string {
 	t.Helper()
@@ -64,7 +80,7 @@ func TestReportsFollowTheSchema(t *testing.T) {
 		"full": fullReport(t), "empty": reports.New(emptyEvidence(), nil, nil, reports.Timings{}), "drawn": reports.New(drawn, nil, nil, reports.Timings{}),
 		"game day": reportOf(t, playedOut()),
 	} {
-		follows(t, reports.Schema(), name, encoded(t, r))
+		follows(t, reportSchema, name, encoded(t, r))
 	}
 }
 
@@ -74,11 +90,11 @@ func TestTheSchemasDocumentEveryKey(t *testing.T) {
 		schema []byte
 		is     reflect.Type
 	}{
-		{reports.Schema(), reflect.TypeFor[reports.Report]()},
-		{reports.ComparisonSchema(), reflect.TypeFor[reports.Comparison]()},
-		{reports.RehearsalSchema(), reflect.TypeFor[reports.Rehearsal]()},
-		{policy.Schema(), reflect.TypeFor[policy.Result]()},
-		{trend.Schema(), reflect.TypeFor[trend.Trend]()},
+		{reportSchema, reflect.TypeFor[reports.Report]()},
+		{comparisonSchema, reflect.TypeFor[reports.Comparison]()},
+		{rehearsalSchema, reflect.TypeFor[reports.Rehearsal]()},
+		{sweepSchema, reflect.TypeFor[policy.Result]()},
+		{trendSchema, reflect.TypeFor[trend.Trend]()},
 	} {
 		var root map[string]any
 		if err := json.Unmarshal(c.schema, &root); err != nil {

@@ -63,9 +63,6 @@ type HazardTally struct {
 	Outcomes map[string]int
 }
 
-// Drills is how many drills looked for the hazard.
-func (h HazardTally) Drills() int { return h.Present + h.Absent + h.Unjudged }
-
 // Hazard is the tally of the hazard that this check measures; zero if no drill
 // looked for it.
 func (t Tally) Hazard(check string) HazardTally { return t.hazards[check] }

@@ -74,8 +74,8 @@ func TestCountReportsExcludedDrills(t *testing.T) {
 		if diff := cmp.Diff(reports.HazardTally{Present: 2, Absent: 1, Unjudged: 2, Outcomes: map[string]int{"badly": 1, "well": 1}}, got.Hazard("revisions-unique")); diff != "" {
 			t.Fatalf("hazard (-want +got):\n%s", diff)
 		}
-		if n := got.Hazard("nobody-looked").Drills(); n != 0 {
-			t.Fatalf("%d drills looked for a hazard that none has", n)
+		if h := got.Hazard("nobody-looked"); h.Present+h.Absent+h.Unjudged != 0 {
+			t.Fatalf("got %+v for a hazard that no drill looked for, want no drills", h)
 		}
 	}
 }

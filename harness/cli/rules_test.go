@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -31,7 +32,7 @@ func TestCommandsHaveTheFlagsOfTheTable(t *testing.T) {
 // TestEveryRuleRefusesItsOptions also checks that package drill enforces its rules, and that each error gives its reason.
 func TestEveryRuleRefusesItsOptions(t *testing.T) {
 	enterPairsDirectory(t)
-	for _, rule := range option.Rules() {
+	for _, rule := range allRules() {
 		if rule.Commands() == 0 {
 			t.Errorf("the rule for %v binds no command, want at least one", rule.Terms)
 		}
@@ -104,7 +105,7 @@ func TestReferenceOfCombinationsIsCurrent(t *testing.T) {
 
 	type row struct{ Options, Condition string }
 	rows := map[option.Source][]row{}
-	for _, rule := range option.Rules() {
+	for _, rule := range allRules() {
 		condition := "with " + flags(rule.Excludes...)
 		if rule.Needs != "" {
 			condition = "without " + flags(rule.Needs)
@@ -112,4 +113,20 @@ func TestReferenceOfCombinationsIsCurrent(t *testing.T) {
 		rows[rule.Ignores] = append(rows[rule.Ignores], row{flags(rule.Terms...), condition})
 	}
 	goldenReference(t, "combinations", map[string][]row{"Variable": rows[option.Variable], "File": rows[option.File]})
+}
+
+// allRules returns the rules that need neither the scenario nor the cluster's files.
+func allRules() []option.Rule {
+	rules := option.Rules()
+	for _, r := range drill.OptionRules() { // package drill enforces these, because Go programs need them too
+		rule := option.Rule{Terms: []string{r.Option}, Needs: r.Needs, Excludes: r.Excludes, Reason: r.Reason}
+		if r.Option == "twice" {
+			rule.Only = option.Run // a plan always has a cluster, and ignores twice for complications
+		}
+		if r.Option == "replacement" {
+			rule.Only = option.Run | option.GameDay // a plan always has a cluster
+		}
+		rules = append(rules, rule)
+	}
+	return rules
 }

@@ -234,7 +234,12 @@ func plainly(b *testing.B, path string) time.Duration {
 		b.Fatal(err)
 	}
 	served := time.Since(begun)
-	f, err := dataset.Examine(path)
+	file, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	f, err := dataset.ExamineFile(file)
 	if err != nil {
 		b.Fatal(err)
 	}

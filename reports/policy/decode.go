@@ -1,7 +1,6 @@
 package policy
 
 import (
-	_ "embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,13 +12,6 @@ import (
 
 // Kind is the value of Result.Kind.
 const Kind = "policy"
-
-//go:embed schema.json
-var schema []byte
-
-// Schema is the JSON Schema (draft 2020-12) of sweep.json. It documents every key,
-// with its unit.
-func Schema() []byte { return schema }
 
 // ErrOther says that a document is not the result of a sweep.
 var ErrOther = errors.New("not the result of a policy sweep")

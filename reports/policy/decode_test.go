@@ -2,6 +2,7 @@ package policy_test
 
 import (
 	"bytes"
+	_ "embed"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -14,6 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
+
+//go:embed schema.json
+var sweepSchema []byte
 
 // whole is a result with every key in it.
 func whole(t testing.TB) policy.Result {
@@ -137,7 +141,7 @@ func TestOlderRunsAreRead(t *testing.T) {
 
 func compiled(t *testing.T) *jsonschema.Schema {
 	t.Helper()
-	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(policy.Schema()))
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(sweepSchema))
 	if err != nil {
 		t.Fatal(err)
 	}

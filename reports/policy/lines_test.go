@@ -12,7 +12,7 @@ import (
 )
 
 func runbookPlan(g Gomega) policy.Plan {
-	p, err := policy.ReadPlan([]byte("policy: {interval: 1h}\nsweep: {sizes: [2GiB, 1GiB], runs: 3, runbook: {file: dr/a.sh, cluster: systemd, arg: ['m1,m2', ''], input: [yes]}}"))
+	p, err := readPlan([]byte("policy: {interval: 1h}\nsweep: {sizes: [2GiB, 1GiB], runs: 3, runbook: {file: dr/a.sh, cluster: systemd, arg: ['m1,m2', ''], input: [yes]}}"))
 	g.Expect(err).NotTo(HaveOccurred())
 	g.Expect(p.Validate()).To(Succeed())
 	return p

@@ -19,7 +19,7 @@ func nightly(t testing.TB) policy.Plan {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := policy.ReadPlan(text)
+	p, err := readPlan(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func nightly(t testing.TB) policy.Plan {
 }
 
 func TestOmittedKeysGetDocumentedDefaults(t *testing.T) {
-	got, err := policy.ReadPlan([]byte("policy: {interval: 30m}\nsweep: {sizes: [1GiB], procedures: [x]}\n"))
+	got, err := readPlan([]byte("policy: {interval: 30m}\nsweep: {sizes: [1GiB], procedures: [x]}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func lines(err error) []string {
 
 // Every slip of a file is told at once, with its key.
 func TestReadPlanReportsAllErrorsAtOnce(t *testing.T) {
-	_, err := policy.ReadPlan([]byte(`
+	_, err := readPlan([]byte(`
 policy:
   intervall: 30m
   interval: 30
@@ -101,12 +101,12 @@ func TestFilesThatHoldNoPolicy(t *testing.T) {
 		"far too long":    {"# " + strings.Repeat("x", 2<<20), "larger than"},
 		"a section twice": {"policy: {}\npolicy: {}\n", "policy"},
 	} {
-		_, err := policy.ReadPlan([]byte(c.text))
+		_, err := readPlan([]byte(c.text))
 		if !errors.Is(err, policy.ErrNoPlan) || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want %q", name, err, c.says)
 		}
 	}
-	if _, err := policy.ReadPlan([]byte("---\n# one\npolicy: {interval: 1h}\n")); err != nil {
+	if _, err := readPlan([]byte("---\n# one\npolicy: {interval: 1h}\n")); err != nil {
 		t.Errorf("one document with its separator: %v", err)
 	}
 }
@@ -172,7 +172,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		"a merge key":    strings.Replace(good, "interval: 1d", "<<: {interval: 1d}", 1),
 		"JSON with tabs": "{\n\t\"policy\": {\"interval\": \"1d\", \"retention\": {\"age\": \"7d\"}},\n\t\"sweep\": {\n\t\t\"sizes\": [\"1.5GiB\"]\n\t}\n}\n",
 	} {
-		p, err := policy.ReadPlan([]byte(text))
+		p, err := readPlan([]byte(text))
 		if err != nil || p.Policy.Interval != policy.Duration(24*time.Hour) || p.Policy.Retention.Age != policy.Duration(7*24*time.Hour) || p.Sweep.Sizes[0] != 3<<29 {
 			t.Errorf("%s: %v, %+v", name, err, p)
 		}
@@ -191,7 +191,7 @@ func TestFilesAsPeopleSaveThem(t *testing.T) {
 		{"policy:", "policy:\n  store: “/backup”", "line 2 has curly quotation marks"},
 		{"policy:", "p\x00o\x00", "may be UTF-16 or UTF-32"},
 	} {
-		if _, err := policy.ReadPlan([]byte(strings.Replace(good, c.was, c.is, 1))); err == nil || !strings.Contains(err.Error(), c.says) {
+		if _, err := readPlan([]byte(strings.Replace(good, c.was, c.is, 1))); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v, want %q", c.is, err, c.says)
 		}
 	}
@@ -280,7 +280,7 @@ func FuzzReadPlan(f *testing.F) {
 	f.Add([]byte("policy: {interval: 1h}\n---\n{}\n"))
 	f.Add([]byte("sweep: {sizes: [&a 1GiB, *a], runs: 0x10, time_scale: .inf}\n"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		p, err := policy.ReadPlan(text)
+		p, err := readPlan(text)
 		if err != nil {
 			return
 		}
@@ -303,4 +303,11 @@ func FuzzReadPlan(f *testing.F) {
 			}
 		}
 	})
+}
+
+// readPlan reads a policy file over the defaults.
+func readPlan(text []byte) (policy.Plan, error) {
+	p := policy.Defaults()
+	err := p.Read(text)
+	return p, err
 }

@@ -15,17 +15,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// ReadPlan reads a policy file: one YAML document with the sections policy and
-// sweep, whose keys are those of Policy and Sweep. Missing keys have the values of Defaults.
-// Unknown keys and values of another type are Problems, which are returned all at once. The plan
-// is not validated.
-func ReadPlan(text []byte) (Plan, error) {
-	p := Defaults()
-	err := p.Read(text)
-	return p, err
-}
-
-// Read is ReadPlan, where missing keys keep the values of p.
+// Read reads a policy file: one YAML document with the sections policy and sweep, whose keys are those of Policy and Sweep.
+// Missing keys keep the values of p. Unknown keys and values of another type are Problems, which are returned all at once. The
+// plan is not validated.
 func (p *Plan) Read(text []byte) error {
 	top, err := ReadYAML(text)
 	if err != nil {

@@ -2,6 +2,7 @@ package trend_test
 
 import (
 	"bytes"
+	_ "embed"
 	"io"
 	"strings"
 	"testing"
@@ -12,9 +13,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/trend"
 )
 
+//go:embed schema.json
+var trendSchema []byte
+
 func compiled(t *testing.T) *jsonschema.Schema {
 	t.Helper()
-	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(trend.Schema()))
+	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(trendSchema))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,6 @@
 package trend
 
 import (
-	_ "embed"
 	"fmt"
 	"io"
 	"maps"
@@ -58,13 +57,6 @@ const SchemaVersion = 1
 
 // DocumentKind is the value of Trend.Kind.
 const DocumentKind = "trend"
-
-//go:embed schema.json
-var schema []byte
-
-// Schema is the JSON Schema (draft 2020-12) of what `firedrill report trend --json`
-// prints. It documents every key, with its unit.
-func Schema() []byte { return schema }
 
 // Trend is several sources side by side.
 type Trend struct {

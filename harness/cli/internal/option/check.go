@@ -50,7 +50,7 @@ func nameOf(term string) string {
 // Check returns an error for the first rule that a command's options violate.
 func Check(command Commands, values Values) error {
 	values = maps.Clone(values)
-	for _, rule := range commandRules() {
+	for _, rule := range Rules() {
 		if !rule.Commands().Has(command) {
 			continue
 		}
@@ -107,7 +107,7 @@ func (r Rule) refuse(term, relation, other, usualHint string) error {
 // EnabledBy returns the option that must also be set for the named option's environment variable to take effect, or "". For
 // example, etcd-mirror is enabled by etcd-version.
 func EnabledBy(name string) string {
-	for _, rule := range commandRules() {
+	for _, rule := range Rules() {
 		if rule.Ignores == Variable && slices.Contains(rule.Terms, name) {
 			return rule.Needs
 		}

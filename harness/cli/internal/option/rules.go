@@ -1,10 +1,6 @@
 package option
 
-import (
-	"slices"
-
-	"github.com/etcd-firedrill/firedrill/harness/drill"
-)
+import "slices"
 
 // Rule says that some options need another one, or exclude others. Each term is the name of an option, as in "twice", or a
 // name and a value, as in "victim each".
@@ -28,24 +24,8 @@ type Rule struct {
 // AddCluster is the hint for a feature that requires system containers.
 const AddCluster = "add --cluster systemd, --cluster kubeadm or --cluster DIR"
 
-// Rules returns all rules that need neither the scenario nor the cluster's files.
+// Rules returns the rules that Check enforces, in their order.
 func Rules() []Rule {
-	rules := commandRules()
-	for _, r := range drill.OptionRules() { // package drill enforces these, because Go programs need them too
-		rule := Rule{Terms: []string{r.Option}, Needs: r.Needs, Excludes: r.Excludes, Reason: r.Reason}
-		if r.Option == "twice" {
-			rule.Only = Run // a plan always has a cluster, and ignores twice for complications
-		}
-		if r.Option == "replacement" {
-			rule.Only = Run | GameDay // a plan always has a cluster
-		}
-		rules = append(rules, rule)
-	}
-	return rules
-}
-
-// commandRules returns the rules that Check enforces, in their order.
-func commandRules() []Rule {
 	return slices.Concat(drillRules(), runbookRules(), hostRules(), kubernetesRules(), invitationRules())
 }
 

@@ -52,9 +52,6 @@ func NewShrinker(s harness.Schedule, resizable bool) *Shrinker {
 	return shrinker
 }
 
-// Best returns the smallest schedule that has shown the violation.
-func (s *Shrinker) Best() harness.Schedule { return s.best.Schedule }
-
 // Next returns a candidate to try; ok is false if none is left. The candidate counts as a miss until Reproduced is called, so
 // several can be tried at once.
 func (s *Shrinker) Next() (c Candidate, ok bool) {

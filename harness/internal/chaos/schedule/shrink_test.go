@@ -60,7 +60,7 @@ func shrink(t *testing.T, s harness.Schedule, shows func(harness.Schedule) bool)
 			shrinker.Reproduced(c)
 		}
 	}
-	return shrinker.Best(), drills
+	return shrinker.best.Schedule, drills
 }
 
 func TestSchedulesShrinkToAPlantedCause(t *testing.T) {

@@ -38,11 +38,8 @@ type Facts struct {
 	Renewed *time.Time
 }
 
-// Examine reads the metadata of a file whose checksum has been verified. It reads only the most recent writes, regardless of
-// the file size. It returns ErrDamaged if the file is not an etcd database.
-func Examine(path string) (Facts, error) { return examine(path, os.OpenFile) }
-
-// ExamineFile is like Examine, for an open file that may have been unlinked.
+// ExamineFile reads the metadata of an open file whose checksum has been verified, and which may have been unlinked. It reads only
+// the most recent writes, regardless of the file size. It returns ErrDamaged if the file is not an etcd database.
 func ExamineFile(file *os.File) (Facts, error) {
 	return examine(file.Name(), func(name string, _ int, _ os.FileMode) (*os.File, error) {
 		fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 0) // bbolt closes the descriptor that it is given

@@ -11,11 +11,6 @@ import (
 // Count holds the number of operations of one kind, by outcome.
 type Count struct{ Acked, Rejected, Unknown int64 }
 
-// Stats are the numbers of operations that have ended so far.
-type Stats struct {
-	Writes, Probes, Stock, Leases Count
-}
-
 // tally counts operations by kind and outcome.
 type tally struct {
 	counts [harness.ReadOp + 1][harness.Rejected + 1]atomic.Int64
@@ -26,14 +21,6 @@ func (c *tally) count(op harness.Operation) { c.counts[op.Kind][op.Outcome].Add(
 func (c *tally) of(kind harness.OpKind) Count {
 	n := &c.counts[kind]
 	return Count{Acked: n[harness.Acked].Load(), Rejected: n[harness.Rejected].Load(), Unknown: n[harness.Unknown].Load()}
-}
-
-// Stats returns the numbers so far.
-func (t *Traffic) Stats() Stats {
-	return Stats{
-		Writes: t.tally.of(harness.WriteOp), Probes: t.tally.of(harness.ProbeOp),
-		Stock: t.tally.of(harness.StockOp), Leases: t.tally.of(harness.LeaseOp),
-	}
 }
 
 // AwaitSteady waits until all clients work: every writer has made at least perWriter acknowledged changes, the probe and the

@@ -467,3 +467,16 @@ func TestStockWritesGoThroughTheStockClient(t *testing.T) {
 		return nil
 	})
 }
+
+// Stats are the numbers of operations that have ended so far.
+type Stats struct {
+	Writes, Probes, Stock, Leases Count
+}
+
+// Stats returns the numbers so far.
+func (t *Traffic) Stats() Stats {
+	return Stats{
+		Writes: t.tally.of(harness.WriteOp), Probes: t.tally.of(harness.ProbeOp),
+		Stock: t.tally.of(harness.StockOp), Leases: t.tally.of(harness.LeaseOp),
+	}
+}

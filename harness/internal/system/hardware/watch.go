@@ -114,19 +114,6 @@ func (w *Watch) LateSince(at time.Duration) time.Duration {
 	return w.record.WorstStall(at, w.now())
 }
 
-// Busy describes how the machine has been overloaded so far, or returns "" if it has not. It times one more fsync in dir.
-func (w *Watch) Busy(dir string) string {
-	if unfit := w.unfit(dir); unfit != "" {
-		return unfit
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.isCrowded(w.queued, w.samples) {
-		return fmt.Sprintf("the machine was too busy: on average, %d threads competed for %d CPUs", w.queued/w.samples, w.record.CPUs)
-	}
-	return ""
-}
-
 // unfit returns why the timings measured so far are unreliable, or "" if they are reliable.
 func (w *Watch) unfit(dir string) string {
 	probe := openProbe(dir)

@@ -1,8 +1,6 @@
 package hardware
 
 import (
-	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -41,14 +39,10 @@ func TestTheWorstStallOfASecondIsKept(t *testing.T) {
 
 // Threads that wait for a CPU make it busy although timers are in time.
 func TestMoreThreadsThanCPUsAreBusy(t *testing.T) {
-	noDisk := filepath.Join(t.TempDir(), "missing")
-	for _, c := range []struct {
-		queued int
-		want   string
-	}{{80, ""}, {81, "too busy"}, {600, "on average, 60 threads competed for 2 CPUs"}} {
-		w := Watch{record: harness.MachineRecord{CPUs: 2}, queued: c.queued, samples: 10}
-		if got := w.Busy(noDisk); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-			t.Errorf("%d in 10 samples: %q, want %q", c.queued, got, c.want)
+	w := Watch{record: harness.MachineRecord{CPUs: 2}}
+	for queued, want := range map[int]bool{80: false, 81: true, 600: true} {
+		if got := w.isCrowded(queued, 10); got != want {
+			t.Errorf("%d in 10 samples: got crowded %t, want %t", queued, got, want)
 		}
 	}
 }
