@@ -25,7 +25,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -223,9 +222,9 @@ func defaultAgeIdentity() string {
 }
 
 // login returns the user of --user, and the password to test.
-func (o *rehearseOptions) login() (observe.Login, error) {
+func (o *rehearseOptions) login() (rehearse.Login, error) {
 	if o.user == "" {
-		return observe.Login{}, nil
+		return rehearse.Login{}, nil
 	}
 	name, password, given := strings.Cut(o.user, ":")
 	from := "the password in --user"
@@ -235,11 +234,11 @@ func (o *rehearseOptions) login() (observe.Login, error) {
 	}
 	switch {
 	case name == "":
-		return observe.Login{}, config.EmptyError("the name in --user")
+		return rehearse.Login{}, config.EmptyError("the name in --user")
 	case given && password == "":
-		return observe.Login{}, config.EmptyError(from)
+		return rehearse.Login{}, config.EmptyError(from)
 	}
-	return observe.Login{Name: name, Password: password}, nil
+	return rehearse.Login{Name: name, Password: password}, nil
 }
 
 // runRehearsal validates the options, and runs a rehearsal. The metrics and the JUnit, HTML and Markdown reports are written

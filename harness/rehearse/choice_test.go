@@ -26,7 +26,6 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 )
 
 const (
@@ -218,7 +217,7 @@ func TestTheRightBackupIsJudged(t *testing.T) {
 		"a certificate in DER":        {files: beside("pki/ca.cer", "\x30\x82\x03\x00\x30\x82"), take: "etcd.db"},
 		"a lock":                      {files: beside("backup.lock", ""), take: "etcd.db"},
 		"a marker":                    {files: beside("etcd.db.uploaded", ""), take: "etcd.db"},
-		"a marker, and a command":     {files: beside("LATEST", "etcd.db\n"), options: Options{Unpacking: snapshot.Unpacking{DecryptCommand: "false"}}, take: "etcd.db"},
+		"a marker, and a command":     {files: beside("LATEST", "etcd.db\n"), options: Options{Unpacking: Unpacking{DecryptCommand: "false"}}, take: "etcd.db"},
 
 		"a running upload":           {files: append(one(fresh), stored{"etcd.db.1a2b3c4d.partial", time.Minute, fresh[:9000]}), take: "etcd.db", says: "may still be running: etcd.db.1a2b3c4d.partial"},
 		"an upload that stopped":     {files: []stored{{"etcd.db.tmp", time.Hour, fresh[:9000]}, {"etcd.db", 2 * time.Hour, fresh}}, take: ".tmp", fails: "snapshot-whole violated"},

@@ -28,7 +28,7 @@ func (r *rehearsal) observeCipher(ctx context.Context, source *snapshot.Source) 
 		source = again
 	}
 
-	unpacking := r.o.Unpacking
+	unpacking := snapshot.Unpacking(r.o.Unpacking)
 	unpacking.DecryptCommand = ""
 	copied, err := source.Fetch(ctx, snapshot.Options{Unpacking: unpacking})
 	if err == nil {

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 )
 
 func TestARehearsalRecordsThePeerURLs(t *testing.T) {
@@ -33,7 +31,7 @@ func TestARehearsalRecordsTheCipherBehindACommand(t *testing.T) {
 	} {
 		dir := folderOf(t, []stored{{"etcd.db", time.Hour, c.file}})
 		for _, location := range []string{dir, filepath.Join(dir, "etcd.db"), filepath.Join(dir, "etcd*")} {
-			r, err := chosen(t, Options{Snapshot: location, Unpacking: snapshot.Unpacking{DecryptCommand: "tail -c +9"}})
+			r, err := chosen(t, Options{Snapshot: location, Unpacking: Unpacking{DecryptCommand: "tail -c +9"}})
 			if got := r.report.Source; err != nil || got.Packed != c.packed || got.Cipher != c.cipher {
 				t.Errorf("%s: got %q with the cipher %q and the error %v, want %q with %q", location, got.Packed, got.Cipher, err, c.packed, c.cipher)
 			}

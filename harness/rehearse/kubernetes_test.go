@@ -148,7 +148,7 @@ func TestRehearsalAsksKubernetesForEveryObject(t *testing.T) {
 		forbidConnections(t, "unix", socket)
 		wrong := configOf(t, entryOf("secrets", `{kms: {apiVersion: v2, name: vault, endpoint: "unix://`+socket+`"}}`, keyOf("aescbc", "key1", "b")))
 		r := rehearsed(t, onProcess(t), Options{
-			Snapshot: p.backup("--user=root:secret"), Members: 1, NoKeys: true, As: observe.Login{Name: "root", Password: "secret"},
+			Snapshot: p.backup("--user=root:secret"), Members: 1, NoKeys: true, As: Login{Name: "root", Password: "secret"},
 			Kubernetes: true, EncryptionConfig: wrong, Verify: verify,
 		})
 		expect(t, r, violated, map[string]harness.Verdict{"objects-readable": violated, "verified-by-program": violated, "restart-keeps-members": held})

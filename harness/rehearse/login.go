@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // rootUser exists in every cluster with authentication, and may do everything.
@@ -29,7 +31,7 @@ func (r *rehearsal) certificateUser() string {
 func (r *rehearsal) chooseLogin() {
 	switch {
 	case r.byPassword():
-		r.client.As = r.o.As
+		r.client.As = observe.Login(r.o.As)
 	case r.report.Snapshot.Auth:
 		r.note("the snapshot has authentication enabled: the rehearsal connects as user %s with a client certificate, so no password was tested",
 			escaped(r.certificateUser()))

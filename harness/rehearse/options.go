@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
@@ -23,12 +22,12 @@ import (
 
 // Options select the snapshot to rehearse, and the limits that it must meet. A limit of 0 is not checked.
 type Options struct {
-	Snapshot    string            // a file, a directory or a remote location; see snapshot.Locate
-	S3Endpoint  string            // URL of the S3 server; "" means Amazon's
-	Credentials store.Credentials // credentials for the S3 server; if zero, they come from the environment
-	Members     int               // the size of the temporary cluster, 1 to 9; 0 means DefaultMembers
-	EtcdArgs    []string          // further server flags for every member, "--name=value"
-	As          observe.Login     // the etcd user, root by default; without a password, a client certificate is used
+	Snapshot    string      // a file, a directory or a remote location; see snapshot.Locate
+	S3Endpoint  string      // URL of the S3 server; "" means Amazon's
+	Credentials Credentials // credentials for the S3 server; if zero, they come from the environment
+	Members     int         // the size of the temporary cluster, 1 to 9; 0 means DefaultMembers
+	EtcdArgs    []string    // further server flags for every member, "--name=value"
+	As          Login       // the etcd user, root by default; without a password, a client certificate is used
 	// SkipHashCheck accepts a database without a checksum: the member/snap/db of a data directory.
 	SkipHashCheck bool
 	// EncryptionConfig is the file of a Kubernetes API server's encryption configuration, to be tested; "" means none.
@@ -43,7 +42,7 @@ type Options struct {
 	// KubernetesBin is the directory that has kube-apiserver; see programs.Find.
 	KubernetesBin string
 	// Unpacking has the keys for an encrypted backup, and the limit of its size.
-	Unpacking snapshot.Unpacking
+	Unpacking Unpacking
 	// Member is the name of a member of the cluster whose backup is wanted; "" means any cluster.
 	Member string
 	// Prefixes are key prefixes that must each match at least one key.
@@ -182,5 +181,9 @@ func newPlan(o Options) (plan, error) {
 
 // Query returns how the snapshot is found.
 func (o Options) Query() snapshot.Query {
-	return snapshot.Query{Random: o.Random, Member: o.Member, Unpacking: o.Unpacking, S3: store.Options{Endpoint: o.S3Endpoint, Credentials: o.Credentials}}
+	return snapshot.Query{Random: o.Random, Member: o.Member, Unpacking: snapshot.Unpacking(o.Unpacking), S3: o.s3()}
+}
+
+func (o Options) s3() store.Options {
+	return store.Options{Endpoint: o.S3Endpoint, Credentials: store.Credentials(o.Credentials)}
 }

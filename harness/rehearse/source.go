@@ -49,7 +49,7 @@ func (r *rehearsal) fetch(ctx context.Context) (err error) {
 	}
 
 	begun := time.Now() // selecting the backup is not timed, because a real restore reads no other backups
-	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: r.o.Unpacking})
+	copied, err := source.Fetch(ctx, snapshot.Options{SkipHashCheck: r.o.SkipHashCheck, Unpacking: snapshot.Unpacking(r.o.Unpacking)})
 	r.scratch = copied.File
 	if err != nil && !snapshot.IsUnfit(err) {
 		return err

@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // good is a small whole snapshot.
@@ -47,13 +46,13 @@ func served(t *testing.T) (*s3server.Server, Options) {
 	})
 	return server, Options{
 		Snapshot: "s3://backups/etcd", S3Endpoint: endpoint, Members: 1,
-		Credentials: store.Credentials(server.Credentials()),
+		Credentials: Credentials(server.Credentials()),
 	}
 }
 
 func put(t *testing.T, o Options, prefix, name string, content []byte) {
 	t.Helper()
-	s, err := store.Open(t.Context(), "s3://backups/"+prefix, store.Options{Endpoint: o.S3Endpoint, Credentials: o.Credentials})
+	s, err := store.Open(t.Context(), "s3://backups/"+prefix, o.s3())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +83,7 @@ func TestObjects(t *testing.T) {
 		"s3://backups/etcd/nightly/new.db": "", "s3://backups/etcd/old.db": "",
 		"s3://backups/etcd/" + path.Dir(drills): path.Base(drills), // a drill's, if it is asked for by name
 	} {
-		s, err := snapshot.Locate(t.Context(), location, snapshot.Query{S3: store.Options{Endpoint: o.S3Endpoint, Credentials: o.Credentials}})
+		s, err := snapshot.Locate(t.Context(), location, snapshot.Query{S3: o.s3()})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -193,7 +192,7 @@ func TestInvalidOptionsAreRefused(t *testing.T) {
 	for what, o := range map[string]Options{
 		"the age of standard input": {Snapshot: "-", MaxAge: time.Hour}, "no snapshot": {}, "a web address": {Snapshot: "https://user:hunter2@host/x"}, "an endpoint for a file": {Snapshot: "x", S3Endpoint: "http://x"},
 		"ten members": {Snapshot: "x", Members: 10}, "a negative age": {Snapshot: "x", MaxAge: -1}, "our own flag": {Snapshot: "x", EtcdArgs: []string{"--name=x"}},
-		"a password for nobody": {Snapshot: "x", As: observe.Login{Password: "hunter2"}},
+		"a password for nobody": {Snapshot: "x", As: Login{Password: "hunter2"}},
 	} {
 		if err := o.Validate(); err == nil || !strings.Contains(err.Error(), "\nhint: ") || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: got %v, want an error with a hint and without the secret", what, err)

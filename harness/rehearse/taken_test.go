@@ -18,7 +18,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/client"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 )
 
 // taken is a snapshot of an etcd in which do was done, as etcdctl saves it.
@@ -78,14 +77,14 @@ func TestASnapshotWithAuthentication(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("ETCDCTL_CACERT", "/etc/kubernetes/pki/etcd/ca.crt") // of the user's own cluster
-	for as, members := range map[observe.Login]int{{}: 1, {Name: "root"}: 1, {Name: "root", Password: "secret"}: 3} {
+	for as, members := range map[Login]int{{}: 1, {Name: "root"}: 1, {Name: "root", Password: "secret"}: 3} {
 		r := rehearsed(t, rt, Options{Snapshot: path, Members: members, MinKeys: 1, As: as, Verify: program})
 		expect(t, r, held, map[string]harness.Verdict{"verified-by-program": held, "restart-keeps-members": held})
 		if told := strings.Contains(strings.Join(r.Notes, "\n"), "connects as user root with a client certificate"); !r.Snapshot.Auth || told != (as.Password == "") {
 			t.Errorf("got %+v, %q, want authentication, and a note about the certificate unless a password is given", r.Snapshot, r.Notes)
 		}
 	}
-	for _, as := range []observe.Login{{Name: "root", Password: "wrong"}, {Name: "app", Password: "app-secret"}, {Name: "app"}} {
+	for _, as := range []Login{{Name: "root", Password: "wrong"}, {Name: "app", Password: "app-secret"}, {Name: "app"}} {
 		r := rehearsed(t, rt, Options{Snapshot: path, As: as})
 		expect(t, r, inconclusive, map[string]harness.Verdict{
 			"snapshot-whole": held, "restored-everywhere": held, "hashes-equal": inconclusive, "takes-writes": inconclusive, "survives-member-loss": inconclusive,
