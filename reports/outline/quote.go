@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -36,7 +37,7 @@ func word(text string) string {
 	case plain.MatchString(text):
 		return text
 	}
-	return single(text)
+	return words.SingleQuote(text)
 }
 
 // script quotes a script as one shell word. It returns the shorter of two forms: all in double quotes, or in single quotes with
@@ -47,7 +48,7 @@ func script(text string) string {
 		if expansion.MatchString(part) {
 			inSingle.WriteString(double(part))
 		} else {
-			inSingle.WriteString(single(part))
+			inSingle.WriteString(words.SingleQuote(part))
 		}
 	}
 	if inDouble := double(text); len(inDouble) < len(inSingle.String()) {
@@ -72,9 +73,6 @@ func parts(text string) []string {
 	}
 	return all
 }
-
-// single is a text without expansions in single quotes.
-func single(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 var special = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\$`, "`", "\\`")
 

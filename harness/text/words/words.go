@@ -3,13 +3,11 @@ package words
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/dustin/go-humanize"
-	"mvdan.cc/sh/v3/syntax"
 )
 
 // Number returns a number with commas between the thousands.
@@ -95,13 +93,4 @@ func FirstLine(text string) string {
 func LastLine(text string) string {
 	text = strings.TrimSpace(text)
 	return text[strings.LastIndexByte(text, '\n')+1:]
-}
-
-// Quote quotes a word for a POSIX shell.
-func Quote(word string) string {
-	quoted, err := syntax.Quote(word, syntax.LangPOSIX)
-	if err != nil { // POSIX has no way to write characters that cannot be printed
-		return strconv.Quote(word)
-	}
-	return quoted
 }

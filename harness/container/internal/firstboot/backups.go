@@ -3,7 +3,6 @@ package firstboot
 import (
 	_ "embed" // for the script
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
@@ -110,7 +109,7 @@ func (b Backups) jobCommands(m layout.Member) (script string) {
 // call returns a line that calls a function of the shell.
 func call(function string, args ...string) string {
 	for _, arg := range args {
-		function += " '" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		function += " " + words.SingleQuote(arg)
 	}
 	return function + "\n"
 }

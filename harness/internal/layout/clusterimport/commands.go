@@ -88,19 +88,8 @@ func (c command) with(values ...string) string {
 	return placeholder.ReplaceAllStringFunc(c.line, func(string) string {
 		value := values[0]
 		values = values[1:]
-		return quote(value)
+		return words.ScriptWord(value)
 	})
-}
-
-var plainWord = lazyregexp.New(`^[\w/.:@-]+$`)
-
-// quote quotes any text as a single shell word. words.Quote is not suitable: it is meant for display, and puts unprintable text
-// in double quotes.
-func quote(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
 // plan returns the text of a dry run. lastStep says what would follow the commands.
@@ -110,7 +99,7 @@ func plan(targets []target, lastStep string) string {
 	for _, t := range targets {
 		text.WriteString("  ssh")
 		for _, arg := range sshArgs(t.destination, t.sshArgs) {
-			text.WriteString(" " + quote(arg))
+			text.WriteString(" " + words.ScriptWord(arg))
 		}
 		text.WriteString("\n")
 	}

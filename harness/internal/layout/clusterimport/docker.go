@@ -78,7 +78,7 @@ func (n *node) composeCommand(c container) string {
 		return ""
 	}
 	var command strings.Builder
-	command.WriteString("cd " + quote(dir) + " && docker compose -p " + quote(c.compose("project")) + " --project-directory .")
+	command.WriteString("cd " + words.ScriptWord(dir) + " && docker compose -p " + words.ScriptWord(c.compose("project")) + " --project-directory .")
 	for _, list := range []struct{ flag, label string }{{"-f", "project.config_files"}, {"--env-file", "project.environment_file"}} {
 		for file := range strings.FieldsFuncSeq(c.compose(list.label), func(r rune) bool { return r == ',' }) {
 			if !path.IsAbs(file) {
@@ -89,10 +89,10 @@ func (n *node) composeCommand(c container) string {
 				n.note("Compose created %s from %s, which was not copied", c.name, words.Quote(file))
 				return ""
 			}
-			command.WriteString(" " + list.flag + " " + quote(strings.TrimPrefix(file, dir+"/")))
+			command.WriteString(" " + list.flag + " " + words.ScriptWord(strings.TrimPrefix(file, dir+"/")))
 		}
 	}
-	return command.String() + " up -d " + quote(c.compose("service"))
+	return command.String() + " up -d " + words.ScriptWord(c.compose("service"))
 }
 
 // refusePlatform returns an error if one of the units belongs to an unsupported platform, such as K3s.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // runScript is the script that an import writes for a container that no file of the node describes.
@@ -55,7 +56,7 @@ func (c inspected) runLines(name string) []string {
 	lines := []string{"docker run --detach"}
 	add := func(flag, value string) {
 		if value != "" {
-			lines = append(lines, flag+" "+quote(value))
+			lines = append(lines, flag+" "+words.ScriptWord(value))
 		}
 	}
 	add("--name", name)
@@ -85,7 +86,7 @@ func (c inspected) runLines(name string) []string {
 		command = command[1:]
 	}
 	for _, word := range append([]string{c.Config.Image}, command...) {
-		lines = append(lines, quote(word))
+		lines = append(lines, words.ScriptWord(word))
 	}
 	return lines
 }

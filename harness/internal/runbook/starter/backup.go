@@ -65,7 +65,7 @@ func (s sources) backupScript() (string, error) {
 // backupFactsOf returns the generated block of a member's facts.
 func (s *site) backupFactsOf(m member) string {
 	lines := []string{
-		"host=" + alwaysQuote(m.Hostname),
+		"host=" + words.SingleQuote(m.Hostname),
 		"etcd_version=" + s.version().series(),
 	}
 	if auth := s.cluster.Auth; auth != nil && !auth.ByCertificate {
@@ -73,16 +73,16 @@ func (s *site) backupFactsOf(m member) string {
 	}
 	for _, f := range s.facts() {
 		if f.applies && slices.Contains(factsOfBackup, f.name) && f.of(m) != "" {
-			lines = append(lines, f.name+"="+alwaysQuote(f.of(m)))
+			lines = append(lines, f.name+"="+words.SingleQuote(f.of(m)))
 		}
 	}
 
 	var settings, clients []string
 	for _, f := range m.sources() {
-		settings = append(settings, quote(pathOnNode(f)))
+		settings = append(settings, words.ScriptWord(pathOnNode(f)))
 	}
 	for _, c := range m.Clients {
-		clients = append(clients, quote(c.CA), quote(c.ClientCert), quote(c.ClientKey))
+		clients = append(clients, words.ScriptWord(c.CA), words.ScriptWord(c.ClientCert), words.ScriptWord(c.ClientKey))
 	}
 	slices.Sort(clients)
 	lines = append(lines, array("config_files", settings), array("client_files", slices.Compact(clients)))
@@ -98,7 +98,7 @@ func (*Set) InstallCommands(scriptDir, clusterDir string) string {
 	if script == installFile { // a shell would search PATH
 		script = "./" + script
 	}
-	return quote(script) + " " + quote(clusterDir)
+	return words.ScriptWord(script) + " " + words.ScriptWord(clusterDir)
 }
 
 // UnsavedKeys returns a warning if Kubernetes may have API servers on hosts without the job, or "".

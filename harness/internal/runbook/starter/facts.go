@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // fact is a variable that has a value for each host. recovery/starter/lib/defaults.bash describes each.
@@ -92,9 +94,9 @@ func (s *site) block() string {
 func (s *site) declareCluster() []string {
 	var hosts, files []string
 	for _, m := range s.members {
-		hosts = append(hosts, quote(m.Hostname))
+		hosts = append(hosts, words.ScriptWord(m.Hostname))
 		for _, f := range m.sources() {
-			files = append(files, quote(pathOnNode(f)))
+			files = append(files, words.ScriptWord(pathOnNode(f)))
 		}
 	}
 	slices.Sort(files)
@@ -125,7 +127,7 @@ func (s *site) declareBackups() (lines []string) {
 		lines = append(lines, "backups_use_age='yes'")
 	}
 	if c.S3 != nil && len(c.S3.Endpoints) > 0 {
-		lines = append(lines, "s3_endpoint="+alwaysQuote(c.S3.Endpoints[0]))
+		lines = append(lines, "s3_endpoint="+words.SingleQuote(c.S3.Endpoints[0]))
 	}
 	return lines
 }
@@ -138,15 +140,15 @@ func (s *site) declare(f fact) string {
 	first := f.of(s.members[0])
 	differs := s.anyMember(func(m member) bool { return f.of(m) != first })
 	if !differs && !slices.Contains(identity, f.name) {
-		return f.name + "=" + alwaysQuote(first)
+		return f.name + "=" + words.SingleQuote(first) // ShellCheck mistakes a bare word such as admin for a command
 	}
 	var entries []string
 	for _, m := range s.members {
-		key := quote(m.Hostname)
+		key := words.ScriptWord(m.Hostname)
 		if strings.Contains(key, ".") { // the dry run's parser reads a bare key as arithmetic
-			key = alwaysQuote(m.Hostname)
+			key = words.SingleQuote(m.Hostname)
 		}
-		entries = append(entries, "["+key+"]="+quote(f.of(m)))
+		entries = append(entries, "["+key+"]="+words.ScriptWord(f.of(m)))
 	}
 	return array("declare -A "+f.name, entries)
 }

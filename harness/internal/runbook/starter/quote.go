@@ -1,29 +1,9 @@
 package starter
 
-import (
-	"strings"
-
-	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
-)
+import "strings"
 
 // lineWidth is the length above which warnings and arrays are wrapped.
 const lineWidth = 130
-
-var plainWord = lazyregexp.New(`^[\w@./:-]+$`)
-
-// quote quotes a value for bash if necessary. Unlike words.Quote, it is also safe for unprintable characters.
-func quote(value string) string {
-	if plainWord.MatchString(value) {
-		return value
-	}
-	return alwaysQuote(value)
-}
-
-// alwaysQuote quotes even a plain word. It is used in assignments, where ShellCheck would mistake a bare word such as admin for
-// a forgotten command substitution.
-func alwaysQuote(value string) string {
-	return "'" + strings.ReplaceAll(value, "'", `'\''`) + "'"
-}
 
 // doubleQuote quotes a sentence, whose apostrophes would be hard to read in single quotes.
 func doubleQuote(text string) string {

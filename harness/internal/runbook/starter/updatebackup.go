@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // firstVersionWithKeepDays is also the first whose archives have a cluster ID.
@@ -35,7 +36,7 @@ func (u *update) planBackupJob(installerDir *directory) error {
 		block := s.backupFactsOf(m)
 		u.replaceBlock(facts, block, backupFactsHeader+block)
 		if u.changes(script) || u.changes(facts) {
-			hosts = append(hosts, quote(m.Hostname))
+			hosts = append(hosts, words.ScriptWord(m.Hostname))
 		}
 	}
 	if len(hosts) == 0 {
@@ -54,7 +55,7 @@ func (u *update) askToInstall(d *directory, hosts []string) error {
 	cluster := u.shared.cluster.Name
 	if d == nil {
 		u.outcome.Problems = append(u.outcome.Problems, fmt.Sprintf("%s, but self-contained runbooks have no installer; "+
-			"`firedrill init NEW_DIRECTORY --cluster %s` writes %s", changed, quote(cluster), installFile))
+			"`firedrill init NEW_DIRECTORY --cluster %s` writes %s", changed, words.ScriptWord(cluster), installFile))
 		return nil
 	}
 

@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // These environment variables are the only link from an operator's program to its drill.
@@ -125,7 +127,7 @@ func (d *Desk) Kit(f Facts) Kit {
 func (k Kit) Exports() string {
 	var lines strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(k.Set)) {
-		fmt.Fprintf(&lines, "export %s='%s'\n", name, strings.ReplaceAll(k.Set[name], "'", `'\''`))
+		fmt.Fprintf(&lines, "export %s=%s\n", name, words.SingleQuote(k.Set[name]))
 	}
 	return lines.String()
 }

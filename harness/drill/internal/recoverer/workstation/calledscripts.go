@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // scriptFiles returns the files by which a machine traces the scripts that a runbook calls.
@@ -18,8 +19,8 @@ func scriptFiles(rb *runbook.Runbook) map[string]string {
 	files := map[string]string{}
 	var table strings.Builder // for notfound.bash and trace.bash
 	for i, script := range rb.Scripts {
-		at := singleQuoted(script.Path)
-		fmt.Fprintf(&table, "__firedrill_paths+=(%s) __firedrill_names+=(%s)\n", at, singleQuoted(script.Name))
+		at := words.SingleQuote(script.Path)
+		fmt.Fprintf(&table, "__firedrill_paths+=(%s) __firedrill_names+=(%s)\n", at, words.SingleQuote(script.Name))
 		if script.Recovers {
 			fmt.Fprintf(&table, "[[ ! $0 -ef %s ]] || __firedrill_recovers=1\n", at)
 		}

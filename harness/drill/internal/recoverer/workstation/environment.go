@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // environmentFile sets the variables of --env. These are not arguments, because ps and `pgrep -f` would see those.
@@ -30,7 +31,7 @@ func (w *Workstation) useProfiles() {
 func exports(env []string) string {
 	var text strings.Builder
 	for _, pair := range env {
-		text.WriteString("export " + singleQuoted(pair) + "\n")
+		text.WriteString("export " + words.SingleQuote(pair) + "\n")
 	}
 	return text.String()
 }

@@ -70,14 +70,14 @@ func tracedPOSIX(name string, source []byte) string {
 					flags += "t"
 				}
 				shown := strings.ReplaceAll(words.Clip(printed(n), maxTraced), "\n", newline)
-				calls[n.Pos().Offset()] = fmt.Sprintf(`{ __firedrill $? %s %s '%s'%s %s && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", n.Pos().Line())), singleQuoted(shown), flags, unsetWord(n), valuesWord(n))
+				calls[n.Pos().Offset()] = fmt.Sprintf(`{ __firedrill $? %s %s '%s'%s %s && :; } 2>/dev/null && :; `, words.SingleQuote(fmt.Sprint(name, ":", n.Pos().Line())), words.SingleQuote(shown), flags, unsetWord(n), valuesWord(n))
 			}
 		}
 		return true
 	})
 	observePOSIX(file, calls)
 	for at, line := range functionsInArguments(file, functions) {
-		calls[at] = fmt.Sprintf(`{ __firedrill_argument $? %s && :; } 2>/dev/null && :; `, singleQuoted(fmt.Sprint(name, ":", line))) + calls[at]
+		calls[at] = fmt.Sprintf(`{ __firedrill_argument $? %s && :; } 2>/dev/null && :; `, words.SingleQuote(fmt.Sprint(name, ":", line))) + calls[at]
 	}
 	traced := []string{posixTracer, posixArgument, posixObserver}
 	done := uint(0)
@@ -122,5 +122,3 @@ func printed(node syntax.Node) string {
 	_ = syntax.NewPrinter(syntax.SingleLine(true)).Print(&text, node) // writes to a strings.Builder cannot fail
 	return text.String()
 }
-
-func singleQuoted(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }

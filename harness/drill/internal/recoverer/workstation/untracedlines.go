@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // computingBuiltins start no program. The library tests those that can fail, and ends a script by a line that is traced.
@@ -53,7 +54,7 @@ func untracedLines(scripts []runbook.CalledScript, library map[string]bool) stri
 
 	var table strings.Builder
 	for _, line := range slices.Sorted(maps.Keys(untraced)) {
-		fmt.Fprintf(&table, "[%s]=1\n", singleQuoted(line))
+		fmt.Fprintf(&table, "[%s]=1\n", words.SingleQuote(line))
 	}
 	return "__firedrill_untraced=(\n" + table.String() + ")\n"
 }
