@@ -170,7 +170,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/internal/wire/operator"}, never: []string{"ours/...", "outside/...", "net/http"},
-		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/owner", "golang.org/x/sys/unix"}, deep: true,
+		save: []string{"ours/harness", "ours/harness/internal/system/crew", "ours/harness/internal/system/eviction", "ours/harness/internal/system/files", "ours/harness/internal/system/owner", "golang.org/x/sys/unix"}, deep: true,
 		why: "what runs a program of the operator's own cannot lead it to the cluster, the hosts or the ledger: it does not know them",
 	},
 	{
@@ -202,7 +202,7 @@ var borders = []border{
 		why: "one package speaks S3, and sees the credentials for it",
 	},
 	{
-		from: []string{"ours/harness/internal/backup/store"}, never: []string{"ours/...", clientv3 + "/..."}, deep: true,
+		from: []string{"ours/harness/internal/backup/store"}, never: []string{"ours/...", clientv3 + "/..."}, save: []string{"ours/harness/internal/system/files"}, deep: true,
 		why: "a store keeps whatever it is given, and knows no backups, hosts or drills",
 	},
 	{
@@ -210,7 +210,7 @@ var borders = []border{
 		why: "one package serves S3",
 	},
 	{
-		from: []string{"ours/harness/internal/backup/s3server"}, never: []string{"ours/...", minio + "/..."}, deep: true,
+		from: []string{"ours/harness/internal/backup/s3server"}, never: []string{"ours/...", minio + "/..."}, save: []string{"ours/harness/internal/system/files"}, deep: true,
 		why: "the S3 server is one that others might have written: it knows nothing of its clients",
 	},
 	{

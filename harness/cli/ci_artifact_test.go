@@ -15,7 +15,7 @@ func TestJobsUploadOnlyFilesThatCanBeMasked(t *testing.T) {
 	kept := append(strings.Fields(`firedrill.xml firedrill.md index.html sweep.json runs.jsonl run/report.json run/evidence.json
 		run/evidence.crc32c run/ledger.bin run/final.bin run/timeline.jsonl run/transcript.txt run/schedule.yaml run/hosts/m1/etcd.log`),
 		results.HistoryFile, results.Rehearsal, results.DiffFile)
-	removed := strings.Fields(`run/backups/etc.tar.gz run/backups/m1/settings.json run/hosts/m1/data.tar run/hosts/m1/data.tar.part
+	removed := strings.Fields(`run/backups/etc.tar.gz run/backups/m1/settings.json run/hosts/m1/data.tar run/hosts/m1/.data.tar.123
 		run/born.db run/on-its-way/1 run/kubernetes/sa.key`)
 
 	for job, key := range map[string]string{

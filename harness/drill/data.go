@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
 const (
@@ -43,18 +43,13 @@ func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
 // saveTree saves a directory of a host as a sparse tar file, because most of a data directory is preallocated write-ahead
 // log.
 func saveTree(ctx context.Context, h harness.Host, dir, path string) error {
-	partial := path + ".part"
-	f, err := os.OpenFile(partial, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return err
-	}
-
-	out := &sparse{file: f}
-	err = h.DownloadTree(ctx, dir, out)
-	if err = errors.Join(err, out.Close()); err != nil {
-		return errors.Join(err, os.Remove(partial))
-	}
-	return os.Rename(partial, path)
+	return files.ReplaceUnsynced(path, 0o600, func(draft *os.File) error {
+		out := &sparse{file: draft}
+		if err := h.DownloadTree(ctx, dir, out); err != nil {
+			return err
+		}
+		return out.finish()
+	})
 }
 
 // sparse writes a file in which blocks of zeros are holes.
@@ -97,13 +92,13 @@ func (s *sparse) flush() error {
 	return nil
 }
 
-// Close writes the last block, and sets the file's length because the file may end in a hole.
-func (s *sparse) Close() error {
+// finish writes the last block, and sets the file's length because the file may end in a hole.
+func (s *sparse) finish() error {
 	err := s.flush()
 	if err == nil {
 		err = s.file.Truncate(s.size)
 	}
-	if err = errors.Join(err, s.file.Close()); err != nil {
+	if err != nil {
 		return fmt.Errorf("write %s: %w", s.file.Name(), err)
 	}
 	return nil

@@ -2,6 +2,7 @@ package drill
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -37,7 +38,7 @@ func TestSparseFileKeepsItsContent(t *testing.T) {
 			}
 			rest = rest[n:]
 		}
-		if err := s.Close(); err != nil {
+		if err := errors.Join(s.finish(), f.Close()); err != nil {
 			t.Fatal(err)
 		}
 		got, err := os.ReadFile(path)

@@ -43,23 +43,13 @@ func writeFile(path string, mode fs.FileMode, content io.Reader) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	file, err := files.Draft(path)
-	if err != nil {
-		return err
-	}
-	if err = copyInBlocks(file, content); err != nil {
-		err = fmt.Errorf("write %s: %w", path, err)
-	} else {
-		keepOwner(path, file)
-		err = file.Chmod(mode.Perm()) // not at creation, where the umask applies
-	}
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(file.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return nil
+	return files.ReplaceUnsynced(path, mode.Perm(), func(draft *os.File) error {
+		if err := copyInBlocks(draft, content); err != nil {
+			return fmt.Errorf("write %s: %w", path, err)
+		}
+		keepOwner(path, draft)
+		return nil
+	})
 }
 
 // keepOwner gives the temporary file draft the owner of the file that it replaces, because etcd may run as that user.

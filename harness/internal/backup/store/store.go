@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -244,23 +244,15 @@ func pump(ctx context.Context, to io.Writer, from io.Reader) (n int64, err error
 	}
 }
 
-// Fetch downloads an object to path with mode 0600, replacing any existing file. It writes to path.part, and renames that file
-// once it is verified and synced. After an error, path is unchanged and path.part is removed.
-func Fetch(ctx context.Context, s Store, name, path string) (o Object, err error) {
-	partial := path + ".part"
-	f, err := os.OpenFile(partial, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
+// Fetch downloads an object to path with mode 0600. It replaces any existing file only once the object is verified and synced.
+func Fetch(ctx context.Context, s Store, name, path string) (Object, error) {
+	var o Object
+	err := files.Replace(path, 0o600, func(w io.Writer) (err error) {
+		o, err = s.Get(ctx, name, w)
+		return err
+	})
 	if err != nil {
-		return Object{}, fmt.Errorf("fetch %s: %w", name, err)
-	}
-	o, err = s.Get(ctx, name, f)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(partial, path)
-	}
-	if err != nil {
-		return Object{}, errors.Join(err, os.Remove(partial))
+		return Object{}, err
 	}
 	return o, nil
 }

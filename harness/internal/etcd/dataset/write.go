@@ -23,6 +23,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -80,28 +81,16 @@ func Write(ctx context.Context, path string, spec Spec) (info Info, err error) {
 	if err := checkFreeSpace(path, int64(spec.Keys)*int64(spec.ValueSize+len(spec.prefix())+overhead)); err != nil {
 		return Info{}, fmt.Errorf("write dataset %s: %w", path, err)
 	}
-	partial := path + ".partial"
-	if err := os.Remove(partial); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return Info{}, fmt.Errorf("write dataset: %w", err)
-	}
-	info, err = fill(ctx, partial, spec)
-	if err == nil {
-		err = seal(partial)
-	}
-	if err == nil {
-		err = os.Rename(partial, path)
-	}
+	err = files.ReplaceUnsynced(path, 0o600, func(draft *os.File) (err error) {
+		if info, err = fill(ctx, draft.Name(), spec); err != nil {
+			return err
+		}
+		return seal(draft.Name())
+	})
 	if err != nil {
-		return Info{}, fmt.Errorf("write dataset %s: %w", path, errors.Join(err, removeIfExists(partial)))
+		return Info{}, fmt.Errorf("write dataset %s: %w", path, err)
 	}
 	return info, nil
-}
-
-func removeIfExists(path string) error {
-	if err := os.Remove(path); !errors.Is(err, os.ErrNotExist) {
-		return err
-	}
-	return nil
 }
 
 // checkFreeSpace returns an error if fewer than need bytes are free, because etcd's backend handles a full disk badly.

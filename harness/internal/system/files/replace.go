@@ -17,12 +17,22 @@ func Draft(path string) (*os.File, error) {
 // Replace atomically replaces the file at path with the output of write, and syncs the content to disk. After an error the file
 // is unchanged. If path is a symlink, the symlink itself is replaced.
 func Replace(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	return ReplaceUnsynced(path, mode, func(draft *os.File) error {
+		if err := write(draft); err != nil {
+			return err
+		}
+		return draft.Sync()
+	})
+}
+
+// ReplaceUnsynced is Replace for a file that need not survive a power failure of this machine. write must not close the draft.
+func ReplaceUnsynced(path string, mode fs.FileMode, write func(draft *os.File) error) error {
 	draft, err := Draft(path)
 	if err != nil {
 		return err
 	}
 	err = write(draft)
-	err = errors.Join(err, draft.Chmod(mode), draft.Sync(), draft.Close())
+	err = errors.Join(err, draft.Chmod(mode), draft.Close())
 	if err == nil {
 		err = os.Rename(draft.Name(), path)
 	}

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
@@ -165,7 +166,7 @@ func (d *Desk) Certify(ca, cert, key []byte) error {
 		name string
 		text []byte
 	}{{caFile, ca}, {certFile, cert}, {keyFile, key}} {
-		if err := d.replace(filepath.Join(pkiDir, f.name), func(to *os.File) error {
+		if err := files.ReplaceUnsynced(filepath.Join(d.dir, pkiDir, f.name), 0o600, func(to *os.File) error {
 			_, err := to.Write(f.text)
 			return err
 		}); err != nil {
@@ -190,7 +191,7 @@ current-context: none
 
 // Kubeconfig makes kubectl at the desk reach the drill's Kubernetes.
 func (d *Desk) Kubeconfig(text []byte) error {
-	err := d.replace(kubeconfigFile, func(to *os.File) error {
+	err := files.ReplaceUnsynced(filepath.Join(d.dir, kubeconfigFile), 0o600, func(to *os.File) error {
 		_, err := to.Write(text)
 		return err
 	})
@@ -214,11 +215,11 @@ func (d *Desk) Keep(ctx context.Context, name, from string) error {
 		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
 	defer in.Close()
-	at := filepath.Join(backupsDir, name)
-	if err := os.MkdirAll(filepath.Dir(filepath.Join(d.dir, at)), 0o700); err != nil {
+	at := filepath.Join(d.dir, backupsDir, name)
+	if err := os.MkdirAll(filepath.Dir(at), 0o700); err != nil {
 		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
-	err = d.replace(at, func(to *os.File) error {
+	err = files.ReplaceUnsynced(at, 0o600, func(to *os.File) error {
 		for {
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
@@ -234,23 +235,6 @@ func (d *Desk) Keep(ctx context.Context, name, from string) error {
 		return fmt.Errorf("copy backup %s to the workspace: %w", name, err)
 	}
 	return nil
-}
-
-// replace writes a file of the desk atomically.
-func (d *Desk) replace(name string, write func(*os.File) error) (err error) {
-	path := filepath.Join(d.dir, name)
-	to, err := os.CreateTemp(filepath.Dir(path), ".new-")
-	if err != nil {
-		return err
-	}
-	err = errors.Join(write(to), to.Close())
-	if err == nil {
-		err = os.Rename(to.Name(), path)
-	}
-	if err != nil {
-		err = errors.Join(err, os.Remove(to.Name()))
-	}
-	return err
 }
 
 // closeLimit is the time limit for cleaning up a desk, which only kills processes and removes files.
