@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"path"
@@ -25,6 +26,7 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/api/types/registry"
 	"github.com/moby/moby/client"
+	"github.com/moby/moby/client/pkg/jsonmessage"
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
@@ -110,7 +112,7 @@ func (e *engine) pull(ctx context.Context, ref string) error {
 		silence.Reset(pullSilence)
 		return n, err
 	})
-	return preferCause(silent, errors.Join(progressError(heard), answer.Close()))
+	return preferCause(silent, errors.Join(jsonmessage.DisplayStream(heard, io.Discard), answer.Close()))
 }
 
 // preferCause returns err, but replaces a non-nil err with the context's cause if ctx is done.

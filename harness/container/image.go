@@ -7,7 +7,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+	"github.com/moby/moby/client/pkg/jsonmessage"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/imagearchive"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
@@ -151,7 +151,7 @@ func (e *engine) ensureOwnImage(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("load the host image: %w", err)
 	}
-	if err := errors.Join(progressError(answer), answer.Close()); err != nil {
+	if err := errors.Join(jsonmessage.DisplayStream(answer, io.Discard), answer.Close()); err != nil {
 		return "", fmt.Errorf("load the host image: %w", err)
 	}
 	used, err := e.useAgain(ctx, image.Tag)
@@ -186,24 +186,6 @@ func stream(write func(io.Writer) error) (r io.Reader, stop func()) {
 	return out, func() {
 		_ = out.Close()
 		<-over
-	}
-}
-
-// progressError reads an engine's progress messages to their end, and returns
-// the error among them.
-func progressError(r io.Reader) error {
-	for messages := json.NewDecoder(r); ; {
-		var m struct {
-			Error string `json:"error"`
-		}
-		if err := messages.Decode(&m); errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		if m.Error != "" {
-			return errors.New(m.Error)
-		}
 	}
 }
 

@@ -16,10 +16,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/moby/moby/client"
+	"github.com/moby/moby/client/pkg/jsonmessage"
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-
-	"github.com/moby/moby/client"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/imagearchive"
@@ -183,7 +183,7 @@ func importImage(ctx context.Context, e *engine, name string, changes []string, 
 	defer stop()
 	answer, err := e.api.ImageImport(ctx, client.ImageImportSource{Source: content, SourceName: "-"}, ref, client.ImageImportOptions{Changes: changes})
 	Expect(err).NotTo(HaveOccurred())
-	Expect(progressError(answer)).To(Succeed())
+	Expect(jsonmessage.DisplayStream(answer, io.Discard)).To(Succeed())
 	Expect(answer.Close()).To(Succeed())
 	removeImage(e, ref)
 	return ref
@@ -210,7 +210,7 @@ func loadForeignImage(ctx context.Context, e *engine) string {
 	defer stop()
 	answer, err := e.api.ImageLoad(ctx, content)
 	Expect(err).NotTo(HaveOccurred())
-	Expect(progressError(answer)).To(Succeed())
+	Expect(jsonmessage.DisplayStream(answer, io.Discard)).To(Succeed())
 	Expect(answer.Close()).To(Succeed())
 	removeImage(e, image.Tag)
 	return image.Tag
