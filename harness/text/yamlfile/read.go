@@ -41,11 +41,12 @@ func readDocuments(file io.Reader) ([]*yaml.Node, error) {
 	if len(text) > maxBytes {
 		return nil, fmt.Errorf("the file is larger than %s", words.Bytes(maxBytes))
 	}
-	if text, err = plainText(text); err != nil {
-		return nil, err
-	}
 	documents, err := parse(text)
 	if err != nil {
+		text = []byte(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(text), "\ufeff")))
+		if err := encodingError(text, err); err != nil {
+			return nil, err
+		}
 		return nil, syntaxError(text)
 	}
 	return documents, nil
