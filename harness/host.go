@@ -78,7 +78,7 @@ type Host interface {
 	// Dial connects to a TCP address from inside the host, and so also reaches the ports on its 127.0.0.1. ctx applies only to
 	// establishing the connection.
 	Dial(ctx context.Context, address string) (net.Conn, error)
-	// Slowdown measures by which factor other load delays the host's processes.
+	// Slowdown returns the ratio of elapsed time to CPU time for a short computation on the host.
 	Slowdown(ctx context.Context) (factor int, err error)
 
 	// Signal sends a signal to the etcd process. It is an error if none runs.

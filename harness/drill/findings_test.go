@@ -150,7 +150,7 @@ func TestTheRunDirectoryIsPrivate(t *testing.T) {
 		case e.IsDir() && mode.Perm() != 0o700, !e.IsDir() && mode.Perm() != 0o600:
 			t.Errorf("%s has mode %v, want 0700 for a directory and 0600 for a file", path, mode)
 		}
-		if strings.HasSuffix(path, ".part") || strings.Contains(path, "born.db") || strings.HasSuffix(path, "data.tar") {
+		if strings.HasSuffix(path, ".part") || strings.Contains(path, "born.db") || strings.Contains(path, "data.tar") {
 			t.Errorf("%s is left", path)
 		}
 		return nil

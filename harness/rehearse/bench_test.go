@@ -236,7 +236,7 @@ func plainly(b *testing.B, path string) time.Duration {
 	served := time.Since(begun)
 	file, err := os.Open(path)
 	if err != nil {
-		t.Fatal(err)
+		b.Fatal(err)
 	}
 	defer file.Close()
 	f, err := dataset.ExamineFile(file)

@@ -147,8 +147,8 @@ func fetchRefused(t *testing.T, s Store, name string, kind error) {
 		if got, err := os.ReadFile(path); string(got) != before || (err == nil) != (before != "") {
 			t.Errorf("there is %q now, %v", got, err)
 		}
-		if _, err := os.Stat(path + ".part"); !os.IsNotExist(err) {
-			t.Errorf("a partial file was left: %v", err)
+		if left, _ := filepath.Glob(filepath.Join(filepath.Dir(path), ".*")); len(left) > 0 {
+			t.Errorf("a partial file was left: %q", left)
 		}
 	}
 }
