@@ -198,7 +198,7 @@ var borders = []border{
 		why: "one package speaks to the cluster that drills run on, and the others to the Kubernetes that is drilled",
 	},
 	{
-		from: []string{"ours/..."}, but: []string{"ours/harness/internal/backup/store"}, never: []string{minio + "/..."},
+		from: []string{"ours/..."}, but: []string{"ours/harness/internal/backup/store"}, never: []string{minio + "/...", "github.com/aws/..."},
 		why: "one package speaks S3, and sees the credentials for it",
 	},
 	{

@@ -77,14 +77,21 @@ var errNoLocation = hint.Add(errors.New("open store: an S3 location must be s3:/
 
 // connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
-	var p profile // stays empty with explicit credentials, as for a drill's own server
-	if o.Credentials == (Credentials{}) {
-		p = readProfile()
+	p, err := readVariables()
+	if err != nil {
+		return err
 	}
-	server := cmp.Or(o.Endpoint, p.server("s3"))
-	outsideProfile := cmp.Or(o.Endpoint, profile{}.server("s3")) != ""
-	if p.invalid != nil && !outsideProfile { // the unreadable profile may name another server, so do not fall back to Amazon
+	outsideProfile := cmp.Or(o.Endpoint, p.server(ctx, "S3")) != ""
+	if o.Credentials == (Credentials{}) { // explicit credentials, as for a drill's own server, ignore the profile
+		p = p.named(ctx, p.env.SharedConfigProfile)
+	}
+	server := cmp.Or(o.Endpoint, p.server(ctx, "S3"))
+	// An unreadable profile may name another server, so do not fall back to Amazon.
+	if p.invalid != nil && !outsideProfile {
 		return p.invalid
+	}
+	if p.unread != nil && server == "" {
+		return p.unread
 	}
 	host, secure, err := endpoint(cmp.Or(server, "s3.amazonaws.com"))
 	if err != nil {
@@ -93,7 +100,7 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 	if b.transport, err = minio.DefaultTransport(true); err != nil { // STS may need TLS where S3 does not
 		return err
 	}
-	if path := cmp.Or(os.Getenv("AWS_CA_BUNDLE"), p.get("ca_bundle")); path != "" {
+	if path := cmp.Or(p.env.CustomCABundle, p.shared.CustomCABundle); path != "" {
 		tls := b.transport.TLSClientConfig
 		system, _ := x509.SystemCertPool() // keep trusting the system CAs, because the bundle may be meant for another server
 		tls.RootCAs = cmp.Or(tls.RootCAs, system, x509.NewCertPool())
@@ -104,26 +111,27 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 			return hint.Add(fmt.Errorf("read the CA bundle %s: %w", path, err), hintAuthority)
 		}
 	}
-	b.known = &known{}
-	if err := b.known.find(o.Credentials, p, server); err != nil {
+	b.known = &known{profile: p}
+	if b.known.source, err = b.known.choose(ctx, o.Credentials, server, b.transport); err != nil {
 		return err
 	}
 	options := minio.Options{Creds: credentials.New(b.known), Secure: secure, Transport: b.transport, MaxRetries: attempts}
-	options.Region = cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"))
+	options.Region = p.env.Region
 	// Use the profile's region only for the profile's own endpoint, or to select an AWS partition. Other servers are asked for
 	// the bucket's region.
-	region := p.get("region")
+	region := p.shared.Region
 	otherPartition := strings.HasPrefix(region, "cn-") || strings.HasPrefix(region, "us-gov-")
 	if !outsideProfile && (server != "" || otherPartition) {
 		options.Region = cmp.Or(options.Region, region)
 	}
 	if net.ParseIP((&url.URL{Host: host}).Hostname()) == nil { // virtual-hosted addressing does not work with an IP address
-		options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.get("s3.addressing_style")]
+		options.BucketLookup = map[string]minio.BucketLookupType{"virtual": minio.BucketLookupDNS, "path": minio.BucketLookupPath}[p.s3.Key("addressing_style").String()]
 	}
 	if b.client.Client, err = minio.New(host, &options); err != nil {
 		return err
 	}
-	return b.known.read(ctx, &http.Client{Transport: b.transport}, p)
+	_, err = b.known.retrieve(ctx) // so that missing credentials show before the first request
+	return err
 }
 
 // endpoint splits the URL of a server.

@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -22,6 +24,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/s3server"
 )
+
+var metadataRequests atomic.Int64
 
 func TestMain(m *testing.M) {
 	s3gateway.Main()
@@ -35,7 +39,14 @@ func TestMain(m *testing.M) {
 	for _, name := range []string{"AWS_SHARED_CREDENTIALS_FILE", "AWS_CONFIG_FILE"} {
 		_ = os.Setenv(name, os.DevNull)
 	}
-	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
+	// The SDK would dial the instance metadata service without our transport, so this server takes its place.
+	metadata := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { metadataRequests.Add(1) }))
+	_ = os.Setenv("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata.URL)
+	goleak.VerifyTestMain(m, goleak.IgnoreCurrent(), goleak.Cleanup(func(code int) {
+		if n := metadataRequests.Load(); n > 0 {
+			fmt.Fprintf(os.Stderr, "the instance metadata service got %d requests, want none\n", n)
+			code = max(code, 1)
+		}
 		if theGateway != nil {
 			if err := theGateway.Close(); err != nil {
 				fmt.Fprintln(os.Stderr, err)

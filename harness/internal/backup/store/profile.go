@@ -2,63 +2,96 @@ package store
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
 
+	"github.com/aws/aws-sdk-go-v2/config"
+	"gopkg.in/ini.v1"
+
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// profile is a named profile in the AWS config and credentials files. Environment variables take precedence over its settings,
-// as the AWS SDKs and Tools Reference Guide specifies.
+const hintProfile = "check the profile with `aws configure list`"
+
+// profile is what the AWS variables, and a profile of the AWS files, say. The variables take precedence.
 type profile struct {
-	name                string
-	config, credentials awsFile
-	invalid             error // why the files cannot be used; it matters only if a setting is needed
+	env     config.EnvConfig
+	name    string
+	shared  config.SharedConfig
+	s3      *ini.Section // the settings nested below "s3 =", which the SDK does not return
+	invalid error        // why the profile cannot be used; it matters only if a setting is needed
+	unread  error        // why s3 may be incomplete
 }
 
-// readProfile reads the profile that the environment names. Of the two variables, AWS_PROFILE wins, as in version 2 of the
-// AWS CLI (awscli/botocore/configprovider.py).
-func readProfile() profile {
-	p := profile{name: cmp.Or(os.Getenv("AWS_PROFILE"), os.Getenv("AWS_DEFAULT_PROFILE"), "default")}
-	read := func(variable, usual string) awsFile {
-		path := cmp.Or(os.Getenv(variable), usual)
-		if rest, ok := strings.CutPrefix(path, "~/"); ok {
-			path = os.Getenv("HOME") + "/" + rest
-		}
-		text, _ := os.ReadFile(path) // the AWS CLI also ignores an unreadable file
-		file, err := parseAWSFile(string(text))
-		if err != nil {
-			p.invalid = hint.Add(fmt.Errorf("read the profile %q: %s is not an INI file: %w", p.name, path, err), "check it with `aws configure list`")
-		}
-		return file
+// readVariables returns a profile that has only the variables.
+func readVariables() (profile, error) {
+	env, err := config.NewEnvConfig()
+	if err != nil {
+		return profile{}, fmt.Errorf("read the AWS variables: %w", err)
 	}
-	p.config = read("AWS_CONFIG_FILE", "~/.aws/config")
-	p.credentials = read("AWS_SHARED_CREDENTIALS_FILE", "~/.aws/credentials")
-	if services := p.get("services"); services != "" && p.config["services "+services] == nil {
+	return profile{env: env, s3: ini.Empty().Section("")}, nil
+}
+
+// files returns the paths of the config file and the credentials file.
+func (p profile) files() (configFile, credentialsFile string) {
+	inHome := func(path string) string {
+		if rest, ok := strings.CutPrefix(path, "~/"); ok {
+			return os.Getenv("HOME") + "/" + rest
+		}
+		return path
+	}
+	return inHome(cmp.Or(p.env.SharedConfigFile, "~/.aws/config")), inHome(cmp.Or(p.env.SharedCredentialsFile, "~/.aws/credentials"))
+}
+
+// named returns the variables together with a profile. The default profile need not exist.
+func (p profile) named(ctx context.Context, name string) profile {
+	p = profile{env: p.env, name: cmp.Or(name, "default")}
+	configFile, credentialsFile := p.files()
+	var err error
+	p.shared, err = config.LoadSharedConfigProfile(ctx, p.name, func(o *config.LoadSharedConfigOptions) {
+		o.ConfigFiles = []string{configFile}
+		o.CredentialsFiles = []string{credentialsFile}
+	})
+	_, isMissing := err.(config.SharedConfigProfileNotExistError) //nolint:errorlint // a wrapped one is about a source_profile
+	switch services := p.shared.ServicesSectionName; {
+	case err != nil && (!isMissing || p.name != "default"):
+		p.invalid = hint.Add(fmt.Errorf("read the AWS profile %q: %w", p.name, err), hintProfile)
+	case services != "" && p.shared.Services.ServiceValues == nil:
 		p.invalid = hint.Add(fmt.Errorf("the profile %q names a section that is missing", p.name), "add [services %s] to the AWS config file", services)
 	}
+	p.s3, p.unread = nestedS3(configFile, p.name)
 	return p
 }
 
-// other returns another profile of the same files.
-func (p profile) other(name string) profile {
-	p.name = name
-	return p
+// nestedS3 returns the settings below a profile's "s3 =". Its error quotes no line, because that may hold a secret.
+func nestedS3(configFile, name string) (*ini.Section, error) {
+	text, _ := os.ReadFile(configFile) // the SDK also ignores an unreadable file
+	file, err := ini.LoadSources(ini.LoadOptions{AllowPythonMultilineValues: true, IgnoreContinuation: true}, text)
+	if err == nil {
+		nested := cmp.Or(file.Section("profile " + name).KeysHash()["s3"], file.Section(name).KeysHash()["s3"])
+		file, err = ini.Load([]byte(nested))
+	}
+	if err != nil {
+		return ini.Empty().Section(""), hint.Add(errors.New(configFile+" is not an INI file"), hintProfile)
+	}
+	return file.Section(""), nil
 }
 
-// get returns a setting, from the credentials file or else from the config file.
-func (p profile) get(setting string) string {
-	return cmp.Or(p.credentials[p.name][setting], p.config[p.name][setting])
-}
-
-// server returns the endpoint URL for "s3" or "sts", or "" for Amazon's default. The precedence follows "Service-specific
-// endpoints" in the AWS guide. It also accepts a URL nested directly in the profile, as awscli-plugin-endpoint does.
-func (p profile) server(service string) string {
-	if strings.EqualFold(cmp.Or(os.Getenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"), p.get("ignore_configured_endpoint_urls")), "true") {
+// server returns the endpoint URL for "S3" or "STS", or "" for Amazon's default. The precedence follows "Service-specific
+// endpoints" in the AWS SDKs and Tools Reference Guide. For S3 it also accepts a URL nested directly in the profile, as
+// awscli-plugin-endpoint does.
+func (p profile) server(ctx context.Context, service string) string {
+	// None of these methods ever returns an error.
+	if ignore, _, _ := config.GetIgnoreConfiguredEndpoints(ctx, []any{p.env, p.shared}); ignore {
 		return ""
 	}
-	nested := service + ".endpoint_url"
-	services := p.other("services " + p.get("services"))
-	return cmp.Or(os.Getenv("AWS_ENDPOINT_URL_"+strings.ToUpper(service)), os.Getenv("AWS_ENDPOINT_URL"), services.get(nested), p.get(nested), p.get("endpoint_url"))
+	ofVariable, _, _ := p.env.GetServiceBaseEndpoint(ctx, service)
+	ofServices, _, _ := p.shared.GetServiceBaseEndpoint(ctx, service)
+	if service == "S3" {
+		ofServices = cmp.Or(ofServices, p.s3.Key("endpoint_url").String())
+	}
+	return cmp.Or(ofVariable, p.env.BaseEndpoint, ofServices, p.shared.BaseEndpoint)
 }

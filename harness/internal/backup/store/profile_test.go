@@ -1,11 +1,15 @@
 package store
 
 import (
+	"cmp"
+	"context"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"io"
 	"log"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -16,8 +20,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/minio/minio-go/v7/pkg/credentials"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 )
@@ -73,7 +75,7 @@ func newMockAWS(t *testing.T, start func(*httptest.Server)) *mockAWS {
 	return m
 }
 
-// seen returns the requests. Credentials are read twice, so repetitions are left out.
+// seen returns the requests, without repetitions.
 func (m *mockAWS) seen() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -106,11 +108,18 @@ func TestProfileNamesServerRegionAndRole(t *testing.T) {
 		{name: "keys of the profile before a task's", config: "endpoint_url = $URL\n" + userKeys, env: []string{"AWS_CONTAINER_CREDENTIALS_FULL_URI=$WRONG"}, want: "list by key-of-user in told"},
 		{name: "missing services", config: "endpoint_url = $WRONG\nservices = typo\n" + userKeys, err: "add [services typo]"},
 		{name: "broken file that may name the server", config: "hunter2hunter2\n", env: environment, err: "is not an INI file"},
-		{name: "broken file that may have the keys", config: "hunter2hunter2\n", env: []string{"AWS_ENDPOINT_URL=$WRONG"}, err: "is not an INI file"},
+		{name: "broken file that may have the keys", config: "hunter2hunter2\n", env: []string{"AWS_ENDPOINT_URL=$WRONG"}, err: "no usable credentials"},
+		{name: "missing profile that may name the server", env: append([]string{"AWS_PROFILE=typo"}, environment...), err: `"typo"`},
+		{name: "missing profile that is not needed", env: append([]string{"AWS_PROFILE=typo"}, everything...), want: "list by key-of-env in told"},
+		{name: "no credentials, on a machine with a role", config: "endpoint_url = $URL\ndefaults_mode = auto\n", env: []string{"AWS_EC2_METADATA_DISABLED=false"}, err: "no usable credentials"},
+		{name: "a machine's role", config: "endpoint_url = $URL\nrole_arn = a\ncredential_source = Ec2InstanceMetadata\n", err: "Ec2InstanceMetadata"},
+		{name: "no task", config: "endpoint_url = $URL\nrole_arn = a\ncredential_source = EcsContainer\n", err: "EcsContainer"},
+		{name: "no variables", config: "endpoint_url = $URL\nrole_arn = a\ncredential_source = Environment\n", err: "no credentials"},
+		{name: "no SSO session", config: "endpoint_url = $URL\nsso_start_url = $URL\nsso_region = mine\nsso_account_id = 1\nsso_role_name = a\n", err: "aws sso login"},
 		{name: "broken file that is not needed", config: "hunter2hunter2\n", env: everything, want: "list by key-of-env in told"},
 		{name: "settings for another server", config: "region = mine\nca_bundle = /gone\ns3 =\n  addressing_style = virtual\n", env: everything, want: "list by key-of-env in told"},
 		{name: "keys of variables before a machine's role", config: "role_arn = a\ncredential_source = Ec2InstanceMetadata\n", env: everything, want: "list by key-of-env in told"},
-		{name: "stored keys of a role", config: "endpoint_url = $URL\nrole_arn = a\nmfa_serial = device\n" + userKeys, want: "list by key-of-user in told"},
+		{name: "MFA", config: "endpoint_url = $URL\nrole_arn = a\nmfa_serial = device\nsource_profile = user\n" + user, err: "mfa_serial"},
 		{name: "failing process", config: "endpoint_url = $URL\ncredential_process = false hunter2\n", err: "credential_process"},
 		{
 			name: "source_profile", config: "endpoint_url = $URL\nregion = mine\nrole_arn = a\nsource_profile = user\nexternal_id = outside\nrole_session_name = night\n" + user,
@@ -132,10 +141,18 @@ func TestProfileNamesServerRegionAndRole(t *testing.T) {
 			name: "web identity", config: "endpoint_url = $WRONG\nrole_arn = a\nweb_identity_token_file = $TOKEN\n", env: []string{"AWS_ENDPOINT_URL_S3=$URL", "AWS_ENDPOINT_URL_STS=$URL"},
 			want: "AssumeRoleWithWebIdentity a of-the-pod firedrill; list by key-of-a in told",
 		},
+		{
+			name: "web identity at the profile's server", config: "endpoint_url = $URL\nrole_arn = a\nweb_identity_token_file = $TOKEN\n",
+			want: "AssumeRoleWithWebIdentity a of-the-pod firedrill; list by key-of-a in told",
+		},
+		{
+			name: "web identity of variables", env: []string{"AWS_ENDPOINT_URL=$URL", "AWS_ROLE_ARN=a", "AWS_WEB_IDENTITY_TOKEN_FILE=$TOKEN"},
+			want: "AssumeRoleWithWebIdentity a of-the-pod firedrill; list by key-of-a in told",
+		},
 		{name: "refused role", config: "endpoint_url = $URL\nrole_arn = forbidden\nsource_profile = user\n" + user, want: "AssumeRole forbidden firedrill by key-of-user in us-east-1", err: "not authorized"},
 		{name: "missing token", config: "endpoint_url = $URL\nrole_arn = a\nweb_identity_token_file = $TOKEN.gone\n", err: "no such file"},
-		{name: "missing source", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = typo\n", err: "no credentials"},
-		{name: "circle", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = p\n", err: "provides no credentials"},
+		{name: "missing source", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = typo\n", err: "of profile typo"},
+		{name: "circle", config: "endpoint_url = $URL\nrole_arn = a\nsource_profile = p\n", err: "failed to load assume role"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			server, wrong := newMockAWS(t, (*httptest.Server).Start), newMockAWS(t, (*httptest.Server).Start)
@@ -166,25 +183,38 @@ func TestProfileNamesServerRegionAndRole(t *testing.T) {
 	}
 }
 
-// These profiles are only read: no request is made.
+// readProfile returns the profile that the environment names.
+func readProfile(t *testing.T) profile {
+	t.Helper()
+	p, err := readVariables()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p.named(t.Context(), p.env.SharedConfigProfile)
+}
+
+// No connection is made: the transport only notes the address.
 func TestRoleChoosesItsSTSOrIsRefused(t *testing.T) {
-	const role = "role_arn = a\nsource_profile = user\n"
+	const role = "role_arn = a\nsource_profile = user\nmax_attempts = 1\n"
 	for _, c := range []struct{ config, source, s3, want, err string }{
-		{config: role + "region = eu-west-1\n", want: "https://sts.eu-west-1.amazonaws.com"},
-		{config: role + "region = cn-north-1\n", s3: "https://s3.cn-north-1.amazonaws.com.cn", want: "https://sts.cn-north-1.amazonaws.com.cn"},
+		{config: role + "region = eu-west-1\n", want: "sts.eu-west-1.amazonaws.com:443"},
+		{config: role + "region = cn-north-1\n", s3: "https://s3.cn-north-1.amazonaws.com.cn", want: "sts.cn-north-1.amazonaws.com.cn:443"},
 		{config: role, s3: "https://s3.test", err: "AWS_ENDPOINT_URL_STS"},
 		{config: role, source: "endpoint_url = https://s3.test\n", err: "AWS_ENDPOINT_URL_STS"},
-		{config: role + "mfa_serial = device\n", err: "mfa_serial"},
-		{config: "role_arn = a\ncredential_source = Ec2InstanceMetadata\n", err: "Ec2InstanceMetadata"},
-		{config: "role_arn = a\ncredential_source = EcsContainer\n", err: "provides no credentials"},
+		{config: role, source: "services = s\n[services s]\ns3 =\n  endpoint_url = https://s3.test\n", err: "AWS_ENDPOINT_URL_STS"},
 	} {
 		t.Setenv("AWS_CONFIG_FILE", written(t, "[default]\n"+c.config+"[profile user]\n"+userKeys+c.source))
-		p := readProfile()
-		var k known
-		if err := k.find(Credentials{}, p, c.s3); c.err != "" {
-			refused(t, err, nil, c.err)
-		} else if got := stsOf(k.Provider); err != nil || got != c.want {
-			t.Errorf("%q: STS is %q, want %q: %v", c.config, got, c.want, err)
+		transport := &http.Transport{DialContext: func(_ context.Context, _, address string) (net.Conn, error) {
+			return nil, errors.New("did not dial " + address)
+		}}
+		k := known{profile: readProfile(t)}
+		source, err := k.choose(t.Context(), Credentials{}, c.s3, transport)
+		if c.err != "" || err != nil {
+			refused(t, err, nil, cmp.Or(c.err, "no error"))
+			continue
+		}
+		if _, err := source.Retrieve(t.Context()); !strings.Contains(fmt.Sprint(err), "did not dial "+c.want) {
+			t.Errorf("%q: got %v, want the STS %s", c.config, err, c.want)
 		}
 	}
 }
@@ -194,8 +224,9 @@ func TestConfiguredServersCanBeIgnored(t *testing.T) {
 	t.Setenv("AWS_ENDPOINT_URL_STS", "http://variable.s3.test")
 	for variable, want := range map[string]string{"": " ", "TRUE": " ", "false": "http://profile.s3.test http://variable.s3.test"} {
 		t.Setenv("AWS_IGNORE_CONFIGURED_ENDPOINT_URLS", variable)
-		if p := readProfile(); p.server("s3")+" "+p.server("sts") != want {
-			t.Errorf("with %q the servers are %q and %q, want %q", variable, p.server("s3"), p.server("sts"), want)
+		p := readProfile(t)
+		if got := p.server(t.Context(), "S3") + " " + p.server(t.Context(), "STS"); got != want {
+			t.Errorf("with %q the servers are %q, want %q", variable, got, want)
 		}
 	}
 }
@@ -213,13 +244,6 @@ func TestCABundleAddsToTheTrustedCAs(t *testing.T) {
 	if s, err := Open(t.Context(), "s3://backups", Options{Endpoint: server.URL}); err != nil || s.Close() != nil {
 		t.Error(err)
 	}
-}
-
-func stsOf(p credentials.Provider) string {
-	if r, ok := p.(*role); ok {
-		return r.STSEndpoint
-	}
-	return ""
 }
 
 func TestPrivateCA(t *testing.T) {

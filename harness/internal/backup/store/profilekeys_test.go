@@ -2,11 +2,9 @@ package store
 
 import (
 	"fmt"
-	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,7 +13,7 @@ import (
 // keysProgram prints its first argument as the secret and its second as the expiration, and counts its calls in a file.
 const keysProgram = `#!/bin/sh
 echo >>"$0.calls"
-printf '{"Version": 1, "AccessKeyId": "id", "SecretAccessKey": "%s", "Expiration": "%s"}' "${1:-of-process}" "$2"
+printf '{"Version": 1, "AccessKeyId": "id", "SecretAccessKey": "%s", "Expiration": "%s"}' "${1:-of-process}" "${2:-2999-01-01T00:00:00Z}"
 `
 
 // writeKeysProgram writes keysProgram under the names "keys" and "my keys", and returns their directory.
@@ -30,7 +28,7 @@ func writeKeysProgram(t *testing.T) string {
 	return dir
 }
 
-func TestProfilesAreReadAsByTheAWSCLI(t *testing.T) {
+func TestKeysOfAProfile(t *testing.T) {
 	const id = "aws_access_key_id = id\n"
 	dir := writeKeysProgram(t)
 	for _, c := range []struct {
@@ -39,23 +37,19 @@ func TestProfilesAreReadAsByTheAWSCLI(t *testing.T) {
 		secret, token, err        string
 	}{
 		{name: "process without an argument", config: "[profile p]\ncredential_process = $DIR/keys\n", secret: "of-process"},
-		{name: "process with quotes", config: "[profile p]\ncredential_process = \"$DIR/my keys\" 'a #b;$HOME'\n", secret: "a #b;$HOME"},
-		{name: "process on two lines", credentials: "[p]\ncredential_process = $DIR/keys\n  second-line\n", secret: "second-line"},
-		{name: "process before the keys of the config", config: "[profile p]\ncredential_process = $DIR/keys\n" + userKeys, secret: "of-process"},
+		{name: "process with quotes", config: "[profile p]\ncredential_process = \"$DIR/my keys\" 'a b;$HOME' ''\n", secret: "a b;$HOME"},
 		{name: "stored keys before the process", config: "[profile p]\ncredential_process = $DIR/keys\n", credentials: "[p]\n" + userKeys, secret: "hunter2hunter2"},
-		{name: "process with an open quote", config: "[profile p]\ncredential_process = $DIR/keys 'hunter2\n", err: "unclosed quote"},
-		{name: "process with other output", config: "[profile p]\ncredential_process = echo hunter2\n", err: "not JSON with Version 1"},
-		{name: "hash and semicolon", config: "[profile p]\n" + id + "aws_secret_access_key = made#up;too #really\n", secret: "made#up;too #really"},
+		{name: "process with an open quote", config: "[profile p]\ncredential_process = $DIR/keys 'hunter2\n", err: "credential_process"},
+		{name: "process with other output", config: "[profile p]\ncredential_process = echo hunter2\n", err: "no JSON with Version 1"},
+		{name: "hash and semicolon", config: "[profile p]\n" + id + "aws_secret_access_key = made#up;too # a comment\n", secret: "made#up;too"},
 		{name: "quotes and a backslash", credentials: "[p]\n" + id + "aws_secret_access_key = `a\"%(b)s\\\n", secret: "`a\"%(b)s\\"},
 		{name: "keys in quotes", credentials: "[p]\naws_access_key_id = 'id'\naws_secret_access_key = \"quoted\"\n", secret: "quoted"},
 		{name: "capitals", config: "[profile p]\nAWS_ACCESS_KEY_ID = id\nAWS_Secret_Access_Key = capital\n", secret: "capital"},
 		{name: "comments, colons and CRLF", credentials: "; ours\r\n[p] # prod\r\n  aws_access_key_id: id # old\r\n  aws_secret_access_key: a=b\r\n", secret: "a=b"},
-		{name: "the older name of the token", credentials: "[p]\n" + userKeys + "aws_security_token = old\n", secret: "hunter2hunter2", token: "old"},
-		{name: "no token from another file", config: "[profile p]\naws_session_token = stale\n", credentials: "[p]\n" + userKeys, secret: "hunter2hunter2"},
-		{name: "quoted name", config: "[profile  \"a b\"]\n" + userKeys, env: []string{"AWS_PROFILE=a b"}, secret: "hunter2hunter2"},
+		{name: "token", credentials: "[p]\n" + userKeys + "aws_session_token = new\n", secret: "hunter2hunter2", token: "new"},
 		{name: "AWS_DEFAULT_PROFILE", config: "[profile p]\n" + userKeys, env: []string{"AWS_DEFAULT_PROFILE=p"}, secret: "hunter2hunter2"},
 		{name: "AWS_PROFILE first", config: "[profile p]\n" + userKeys, env: []string{"AWS_DEFAULT_PROFILE=other", "AWS_PROFILE=p"}, secret: "hunter2hunter2"},
-		{name: "half a key", config: "[profile p]\n" + id, err: "no credentials"},
+		{name: "half a key", config: "[profile p]\n" + id, err: "partial credentials"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			fill := strings.NewReplacer("$DIR", dir).Replace
@@ -91,29 +85,18 @@ func TestProfilesAreReadAsByTheAWSCLI(t *testing.T) {
 }
 
 func TestCredentialProcessRunsAgainOnlyAfterExpiry(t *testing.T) {
-	in := func(d time.Duration) string { return time.Now().Add(d).Format(time.RFC3339) }
-	for expiration, want := range map[string]int{"": 1, in(time.Hour): 1, in(time.Second): 2, "tomorrow": 2} {
+	for left, want := range map[time.Duration]int{time.Hour: 1, time.Second: 2} {
 		program := filepath.Join(writeKeysProgram(t), "keys")
-		k := known{Provider: &credentialProcess{command: program + " secret " + expiration}}
-		for range 2 {
-			if err := k.read(t.Context(), http.DefaultClient, profile{}); err != nil {
-				t.Fatal(err)
-			}
+		profiles(t, "[default]\ncredential_process = "+program+" secret "+time.Now().Add(left).Format(time.RFC3339))
+		b, _, err := OpenBucket(t.Context(), "s3://backups", Options{Endpoint: "http://s3.test"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := b.bucket.client.GetCreds(); err != nil {
+			t.Fatal(err)
 		}
 		if calls, err := os.ReadFile(program + ".calls"); len(calls) != want {
-			t.Errorf("with the expiration %q it ran %d times, %v, want %d", expiration, len(calls), err, want)
-		}
-	}
-}
-
-func TestSplitWords(t *testing.T) {
-	for text, want := range map[string][]string{
-		` a  b `:           {"a", "b"},
-		`a "" 'b c'd`:      {"a", "", "b cd"},
-		`a\ b "\"\n" '\n'`: {"a b", `"\n`, `\n`},
-	} {
-		if got, ok := splitWords(text); !ok || !slices.Equal(got, want) {
-			t.Errorf("splitWords(%q) = %q, %v, want %q", text, got, ok, want)
+			t.Errorf("with %v left it ran %d times, %v, want %d", left, len(calls), err, want)
 		}
 	}
 }
