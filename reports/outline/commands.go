@@ -31,18 +31,18 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 		if a.Back > 0 {
 			from = open + fmt.Sprintf("$(backup %d)", a.Back+1) + shut
 		}
-		return words("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+from, at+":"+a.To), nil
+		return splitWords("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+from, at+":"+a.To), nil
 	case harness.FetchBackupBefore:
 		o.needs["backup_before"] = true
 		before, err := o.desk.Render(a.Time, at)
 		from := open + fmt.Sprintf("$(backup_before %s %d)", word(before), a.Back+1) + shut
-		return words("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+from, at+":"+a.To), err
+		return splitWords("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+from, at+":"+a.To), err
 	case harness.FetchBundle:
-		return words("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+o.scenario.Backups.Bundle, at+":"+a.To), nil
+		return splitWords("firedrill", "host", "cp", open+"$FIREDRILL_BACKUPS"+shut+"/"+o.scenario.Backups.Bundle, at+":"+a.To), nil
 	case harness.NewHosts:
 		if slices.ContainsFunc(a.Names, func(name string) bool { return !slices.Contains(o.born, name) }) {
 			o.needs["order"] = true
-			return append([]string{"order"}, words(a.Names...)...), nil
+			return append([]string{"order"}, splitWords(a.Names...)...), nil
 		}
 	case harness.ByTeam:
 		return nil, errors.New("a game day has no steps to write as a script")
@@ -50,7 +50,7 @@ func (o *writer) command(do harness.Action, at string) ([]string, error) {
 	if !strings.HasPrefix(text, "firedrill ") {
 		return nil, fmt.Errorf("cannot write an action of type %T as a shell command", do)
 	}
-	return words(strings.Fields(text)...), nil
+	return splitWords(strings.Fields(text)...), nil
 }
 
 // manifestScript matches a script that writes a static pod manifest from a here-document, and optionally moves it into place.
@@ -70,11 +70,11 @@ func (o *writer) script(text, at string) []string {
 				command = append(command, "--"+flag)
 			}
 		}
-		return words(command...)
+		return splitWords(command...)
 	}
-	exec := words("firedrill", "host", "exec", at, "--")
+	exec := splitWords("firedrill", "host", "exec", at, "--")
 	if argv := oneCommand(text); argv != nil {
-		return append(exec, words(argv...)...)
+		return append(exec, splitWords(argv...)...)
 	}
 	return append(exec, "sh -c "+script(text))
 }

@@ -20,8 +20,8 @@ var expansion = lazyregexp.New(open + "[^" + shut + "]*" + shut)
 
 func inner(found string) string { return strings.TrimSuffix(strings.TrimPrefix(found, open), shut) }
 
-// words quotes each text as one word.
-func words(texts ...string) []string { return lists.Map(texts, word) }
+// splitWords quotes each text as one word.
+func splitWords(texts ...string) []string { return lists.Map(texts, word) }
 
 // assigned matches the "--name=" prefix of an option, which needs no quotes.
 var assigned = lazyregexp.New(`^--[a-z-]+=`)
