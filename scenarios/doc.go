@@ -1,8 +1,7 @@
-// Package scenarios is the catalogue of documented disasters, with one file per source document. It also defines the controls:
-// deliberately faulty drills that a check must detect.
+// Package scenarios is the catalogue of documented disasters, with one file per source document.
 //
-// Scenarios run on processes, containers and pods, except that pods have no network or disk faults. All and Controls are
-// explicit lists, in the order in which they are shown.
+// Scenarios run on processes, containers and pods, except that pods have no network or disk faults. All is an explicit
+// list, in the order in which they are shown.
 //
 // # The hosts that a disaster affects
 //

@@ -1,8 +1,6 @@
 package scenarios
 
-import (
-	"github.com/etcd-firedrill/firedrill/harness"
-)
+import "github.com/etcd-firedrill/firedrill/harness"
 
 // carelessSettings returns recoveries that restore all data but leave unsafe settings.
 func carelessSettings() []Control {
