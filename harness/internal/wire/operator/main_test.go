@@ -114,7 +114,7 @@ func look(args []string) error {
 		}
 	}
 	v.Dir, v.ParentDir = link("/proc/self/cwd"), link(parent+"/cwd")
-	v.Files, v.ParentFiles = files("/proc/self/fd"), files(parent+"/fd")
+	v.Files, v.ParentFiles = descriptors("/proc/self/fd"), descriptors(parent+"/fd")
 	v.ParentOthers = read(parent + "/environ")
 	session, err := unix.Getsid(0)
 	v.Leader = session == os.Getpid()
@@ -136,7 +136,7 @@ func awaitSettled(dir string) error {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for limit := time.After(30 * time.Second); ; {
-		found := files(dir)
+		found := descriptors(dir)
 		nowhere := found["0"] == os.DevNull && found["1"] == os.DevNull
 		for fd, to := range found {
 			nowhere = nowhere && (to != os.DevNull || fd == "0" || fd == "1" || fd == "2")
@@ -152,9 +152,9 @@ func awaitSettled(dir string) error {
 	}
 }
 
-// files lists where descriptors lead, without those that Go's runtime opens for
+// descriptors lists where descriptors lead, without those that Go's runtime opens for
 // itself. One that is gone by the time it is looked at was the looking itself.
-func files(dir string) map[string]string {
+func descriptors(dir string) map[string]string {
 	found := map[string]string{}
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
