@@ -56,7 +56,7 @@ $(TABLES)/interruptions/%.json: | build
 policy-sample: build
 	@mkdir -p $(TABLES)
 	bin/firedrill policy fixtures/policies/nightly.yaml --runtime process --out $(TABLES)/nightly-$$(date +%s) \
-		--procedures etcd-snapshot-restore --runs 3 --sizes 4MiB,16MiB,64MiB --time-scale 17280 --rate 40 \
+		--procedures etcd-snapshot-restore --repeat 3 --sizes 4MiB,16MiB,64MiB --time-scale 17280 --rate 40 \
 		--html $(TABLES)/nightly.html --markdown $(TABLES)/nightly.md
 	cp $(TABLES)/nightly.html $(TABLES)/nightly.md reports/testdata
 

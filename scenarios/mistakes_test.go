@@ -42,7 +42,7 @@ func mistakeCases() (cases []drillCase) {
 		{name: "unit-not-reloaded", added: restores + "ssh db-1 sudo sed -i s,/var/lib/etcd,/srv/etcd, /etc/systemd/system/etcd.service"},
 		{name: "temporary-etcd-left", added: restores + startsTemporaryEtcd, says: "without TLS at http://127.0.0.1:32379"},
 		{name: "wal-not-restored", added: withWALDirectory + restores},
-		{name: "outage-too-long", added: "-- run.sh --\nset -e\nsleep 5\nssh db-1 sudo restore-etcd", flags: "--max-outage 3s"},
+		{name: "outage-too-long", added: "-- run.sh --\nset -e\nsleep 5\nssh db-1 sudo restore-etcd", flags: "--rto 3s"},
 	} {
 		d.scenario = cmp.Or(d.scenario, "data-lost")
 		d.runbook = "../../../scenarios/testdata/mistakes/" + d.name + ".sh"

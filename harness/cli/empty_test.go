@@ -49,10 +49,6 @@ func TestOnlyHarmlessFlagsMayBeEmpty(t *testing.T) {
 		if !config.Settable(f) || c.Name() == "clean" || c.Parent().Name() == "manifest" { // they read no defaults
 			return
 		}
-		if !slices.Contains(config.SharedNames(c, f.Name), f.Name) {
-			try(c.Name() + ": {" + f.Name + ": []}")
-			return
-		}
 		for _, value := range []string{"", `""`, "[]"} {
 			try(f.Name + ": " + value)
 		}

@@ -112,7 +112,7 @@ func TestResumedSweepKeepsItsEtcd(t *testing.T) {
 	}
 	th.write(t, "small.yaml", small)
 	th.report = func(int, *reports.Report) error { return errors.New("boot m1: no") }
-	th.policy(t, "small.yaml", "--sizes", "1MiB", "--procedures", "restore-here", "--runs", "4", "--etcd-version", "3.6.0", "--out", "s")
+	th.policy(t, "small.yaml", "--sizes", "1MiB", "--procedures", "restore-here", "--repeat", "4", "--etcd-version", "3.6.0", "--out", "s")
 
 	var got string
 	th.runtime = func(_ context.Context, o runtimes.Options) (harness.Runtime, string, error) {

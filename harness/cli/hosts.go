@@ -38,7 +38,6 @@ func (h *hostFlags) add(c *cobra.Command, upgrades bool) {
 	f := flagGroup(c, "Hosts")
 	h.flags = f
 	h.command = option.Command(c.Name())
-	config.AcceptFormerNames(c)
 	f.StringVar(&h.Runtime, "runtime", "auto", "`kind` of hosts: process, container, kubernetes (pods) or auto, which uses containers if Docker is available")
 	usage.Complete(c, "runtime", runtimes.Names...)
 	f.StringVar(&h.Image, "image", "", "etcd `image` for the container runtime, or firedrill image for the kubernetes runtime")

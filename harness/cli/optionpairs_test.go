@@ -55,7 +55,7 @@ var pairTables = []pairTable{
 		commands: []string{pairsOfTest},
 		options: []string{
 			"victim: m1", "victim: each", "complication: backup-damaged", "complication: all", "interrupt: 1", "twice: true",
-			"--repeat 2", "--shard 1/2", "--keep", "max-outage: 7s", "--max-outage 8s", "within: 9m", "strict: false", "arg: '{survivor}'",
+			"--repeat 2", "--shard 1/2", "--keep", "max-outage: 7s", "--rto 8s", "within: 9m", "strict: false", "arg: '{survivor}'",
 			"preload-keys: 5", "preload-from: backup.db", "expect-members: m1",
 		},
 	},

@@ -258,29 +258,48 @@ func TestChaosUsesThePlan(t *testing.T) {
 	expectTexts(t, strings.Join(p.jobs[0].Options.Flags, " "), "--cluster ./cluster", "--etcd-version nodes")
 }
 
-func TestReleasedDefaultsKeepTheirCommands(t *testing.T) {
+const forecastOfSweep = "policy --interval 1s --sizes 1MiB --procedures etcd-snapshot-restore --dry-run"
+
+func TestADefaultAppliesToEveryCommandWithItsFlag(t *testing.T) {
 	p := newPlanApp(t)
-	const sweep = "policy --interval 1s --sizes 1MiB --procedures etcd-snapshot-restore --dry-run"
-	writeInput(t, "config.yaml", "repeat: 2\nrto: 9m\nstrict: true\npreload-from: sample-backup.db\n")
+	writeInput(t, "config.yaml", "rto: 9m\nstrict: true\n")
 	t.Setenv("FIREDRILL_CONFIG", "config.yaml")
 	t.Setenv("FIREDRILL_MARKDOWN", "drills.md")
 
-	p.call(sweep, exitHeld, "targets.rto 9m", "repeat 5")
 	p.call("rehearse sample-backup.db", exitHeld)
-	p.same("the rehearsal's limit, and whether it wrote Markdown", []any{p.rehearsal.RTO, exists("drills.md")}, "[9m0s false]")
+	p.same("the rehearsal's limit, and whether it wrote Markdown", []any{p.rehearsal.RTO, exists("drills.md")}, "[9m0s true]")
 	p.call("run etcd-snapshot-restore", exitHeld)
-	p.same("the RTO of run", rtoOf(p.jobs[0]), "0s")
-
-	t.Setenv("FIREDRILL_MAX_OUTAGE", "8s")
-	p.call("run etcd-snapshot-restore", exitHeld)
-	p.same("the RTO of run", rtoOf(p.jobs[0]), "8s")
+	p.same("the RTO of run", rtoOf(p.jobs[0]), "9m0s")
 	p.call("gameday quorum-lost --cluster systemd", exitHeld)
-	p.same("the limits of a game day", []any{rtoOf(p.jobs[0]), p.jobs[0].Options.Strict}, "[0s false]")
+	p.same("the limits of a game day", []any{rtoOf(p.jobs[0]), p.jobs[0].Options.Strict}, "[9m0s true]")
+	t.Setenv("FIREDRILL_REPEAT", "4")
+	p.call(forecastOfSweep, exitHeld, "targets.rto 9m", "repeat 4")
+}
 
-	for _, text := range []string{"runs: 7", "runs: 7\nvictim: m1\nkubernetes: true\nexpect-members: m1", "policy: {runs: 7}", "policy: {repeat: 7}"} {
+func TestAConfigurationFileWithFormerKeysKeepsItsValues(t *testing.T) {
+	p := newPlanApp(t)
+	t.Setenv("FIREDRILL_CONFIG", "config.yaml")
+	for _, text := range []string{"runs: 7\nrepeat: 2", "runs: 7\nvictim: m1\nkubernetes: true\nexpect-members: m1", "policy: {runs: 7}", "runs: 2\npolicy: {repeat: 7}"} {
 		writeInput(t, "config.yaml", text)
-		p.call(sweep, exitHeld, "repeat 7")
+		p.call(forecastOfSweep, exitHeld, "repeat 7")
 	}
+
+	writeInput(t, "config.yaml", "max-outage: 8s\nrto: 9m\nruns: 7\nrehearse: {rto: 3m}")
+	p.call("run etcd-snapshot-restore", exitHeld)
+	p.same("the drills of run, and their RTO", []any{len(p.jobs), rtoOf(p.jobs[0])}, "[1 8s]")
+	p.call("rehearse sample-backup.db", exitHeld)
+	p.same("the rehearsal's limit", p.rehearsal.RTO, "3m0s")
+}
+
+func TestAFormerFlagOrVariableIsRefused(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("run etcd-snapshot-restore --max-outage 8s", exitBroke, "--max-outage")
+	t.Setenv("FIREDRILL_MAX_OUTAGE", "8s")
+	p.call("run etcd-snapshot-restore", exitBroke, "set FIREDRILL_RTO")
+	t.Setenv("FIREDRILL_RTO", "7s")
+	p.call("run etcd-snapshot-restore", exitHeld)
+	p.same("the RTO of run", rtoOf(p.jobs[0]), "7s")
+	p.call("rehearse sample-backup.db", exitBroke, "set FIREDRILL_MAX_RESTORE_TIME")
 }
 
 func TestFilesTakeEitherNameOfAKey(t *testing.T) {

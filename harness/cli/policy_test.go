@@ -150,7 +150,7 @@ func TestPolicyRunsItsSweep(t *testing.T) {
 func TestTheOptionsOfADrill(t *testing.T) {
 	th := newPolicyApp(t)
 	th.write(t, "small.yaml", small)
-	th.policy(t, "small.yaml", "--sizes", "2MiB,4MiB", "--keep-backups", "--procedures", "restore-there", "--runs", "1", "--seed", "40", "--members", "1", "--interval", "2h",
+	th.policy(t, "small.yaml", "--sizes", "2MiB,4MiB", "--keep-backups", "--procedures", "restore-there", "--repeat", "1", "--seed", "40", "--members", "1", "--interval", "2h",
 		"--retention-count", "5", "--retention-age", "48h", "--verify", "none", "--store", "backups", "--writers", "2", "--rate", "30", "--etcd-arg", "--quota-backend-bytes=1", "--out", "here")
 	if len(th.options) != 2 {
 		t.Fatalf("%d drills\n%s", len(th.options), th.stderr.String())
@@ -221,7 +221,7 @@ func TestExitCodesOfPolicy(t *testing.T) {
 			}
 			return nil
 		}, nil, exitViolated, "1 run lost more than"},
-		"too few runs": {nil, []string{"--runs", "2"}, exitInconclusive, "too few runs"},
+		"too few runs": {nil, []string{"--repeat", "2"}, exitInconclusive, "too few runs"},
 		"one run broke": {func(n int, _ *reports.Report) error {
 			if n == 2 {
 				return errors.New("boot m1: no")
@@ -264,7 +264,7 @@ func TestAnInterruptedPolicyIsResumed(t *testing.T) {
 	}
 	// Another plan is refused, and costs nothing.
 	for says, args := range map[string][]string{
-		"sweep.runs is 4, but was 3":                    {"--runs", "4"},
+		"sweep.runs is 4, but was 3":                    {"--repeat", "4"},
 		"the values of the etcd flags have changed":     {"--etcd-arg", "--snapshot-count=1"},
 		"policy.interval is 30m, but was 1h":            {"other.yaml"},
 		"remove one of the two options":                 {"--out", "t"},
@@ -314,7 +314,7 @@ func TestSweepIsNotResumedWithAnEditedRunbook(t *testing.T) {
 	th.write(t, "restore.sh", script)
 	ctx, cancel := context.WithCancelCause(t.Context())
 	th.during = func(context.Context) { cancel(console.ErrInterrupted) }
-	th.execute(ctx, strings.Fields("policy --interval 1h --time-scale 3600 --sizes 1MiB --runs 3 --cluster systemd --runbook restore.sh --out s")...)
+	th.execute(ctx, strings.Fields("policy --interval 1h --time-scale 3600 --sizes 1MiB --repeat 3 --cluster systemd --runbook restore.sh --out s")...)
 	th.during = nil
 
 	th.write(t, "restore.sh", script+"sleep 5\n")
@@ -338,8 +338,8 @@ func TestMisusedPoliciesStartNothing(t *testing.T) {
 		"small.yaml --procedures xyzzy":               {"these scenarios restore a backup: restore-here, restore-there"},
 		"small.yaml --procedures task-crash":          {"does not restore a backup", "these scenarios restore a backup: restore-here, restore-there"},
 		"small.yaml --interval soon":                  {`"soon" is not a duration`, "hint: firedrill help policy"},
-		"small.yaml --runs 0":                         {"sweep.repeat (--repeat): 0"},
-		"small.yaml --runs many":                      {`"many" is not a whole number`},
+		"small.yaml --repeat 0":                       {"sweep.repeat (--repeat): 0"},
+		"small.yaml --repeat many":                    {`"many" is not a whole number`},
 		"small.yaml --intervall 1h":                   {"did you mean --interval?"},
 		"small.yaml --value-sizes 4":                  {"values of 4 bytes", "hint: firedrill explain restore-here"},
 		"small.yaml --members 3,12":                   {"invalid value 12: expected a list of member counts"},
@@ -382,7 +382,7 @@ func TestTrendCommand(t *testing.T) {
 			r.Phases.Outage += extra
 			return nil
 		}
-		if code := th.policy(t, "small.yaml", "--runs", "5", "--out", dir); code != exitHeld {
+		if code := th.policy(t, "small.yaml", "--repeat", "5", "--out", dir); code != exitHeld {
 			t.Fatalf("exit %d: %s", code, th.stderr.String())
 		}
 	}
@@ -430,7 +430,7 @@ func TestSweepThatStoredTwoEtcdBinsIsResumed(t *testing.T) {
 	th := newPolicyApp(t)
 	th.write(t, "small.yaml", small)
 	th.report = func(int, *reports.Report) error { return errors.New("boot m1: no") }
-	th.policy(t, "small.yaml", "--sizes", "1MiB", "--procedures", "restore-here", "--runs", "4", "--etcd-bin", "last", "--out", "s")
+	th.policy(t, "small.yaml", "--sizes", "1MiB", "--procedures", "restore-here", "--repeat", "4", "--etcd-bin", "last", "--out", "s")
 	th.write(t, "s/sweep.json", strings.Replace(fileText(t, "s/sweep.json"), `"last"`, `"first,last"`, 1))
 	th.report = nil
 	if code := th.policy(t, "--resume", "s"); code != exitHeld || stored(t, "s").EtcdBin != "first,last" {

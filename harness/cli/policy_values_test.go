@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	runbookSweep = "--interval 1h --time-scale 3600 --sizes 1MiB --runs 3 --cluster systemd --runbook restore.sh "
+	runbookSweep = "--interval 1h --time-scale 3600 --sizes 1MiB --repeat 3 --cluster systemd --runbook restore.sh "
 	everyFile    = " --markdown out/s.md --html out/s.html --junit out/s.xml --csv out/s.csv --prometheus out/s.prom"
 )
 

@@ -71,7 +71,6 @@ func planKeyTables(t *testing.T) []referenceTable {
 	ofDisaster := schema.Definitions["disaster"].Properties
 	all := maps.Clone(schema.Properties)
 	maps.Copy(all, ofDisaster)
-	maps.DeleteFunc(all, func(key string, _ any) bool { return option.CurrentName(option.Test, key) != key })
 
 	top := referenceTable{Title: "At the top"}
 	below := referenceTable{Title: "Below a disaster"}

@@ -13,7 +13,7 @@ func TestTrendOfASweepThatDidNotEnd(t *testing.T) {
 	th.write(t, "small.yaml", small)
 	for _, dir := range []string{"before", "killed"} {
 		th.options = nil
-		if code := th.policy(t, "small.yaml", "--runs", "5", "--out", dir); code != exitHeld {
+		if code := th.policy(t, "small.yaml", "--repeat", "5", "--out", dir); code != exitHeld {
 			t.Fatalf("exit %d: %s", code, th.stderr.String())
 		}
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
@@ -75,7 +74,6 @@ Flags and environment variables override the plan. The exit codes are the same a
 			return err
 		},
 	}
-	config.AcceptFormerNames(c)
 	f := flagGroup(c, "The plan")
 	f.StringVar(&o.plan, "plan", planfile.Name, "read the plan from this `file`")
 	f.StringArrayVar(&o.only, "only", nil, "run only the drill with this `name`, as status shows it; may be repeated")

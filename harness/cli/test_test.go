@@ -92,7 +92,7 @@ data-lost --cluster ./cluster --input no --rate 60 --runbook runbooks/restore.sh
 
 func TestAVariableWinsOverThePlan(t *testing.T) {
 	enterExample(t)
-	t.Setenv("FIREDRILL_MAX_OUTAGE", "7s")
+	t.Setenv("FIREDRILL_RTO", "7s")
 	t.Setenv("FIREDRILL_RATE", "70")
 	if got := drillsOfPlan(t, samplePlan, ""); strings.Count(got, "--rate 70 --rto 7s") != 3 {
 		t.Errorf("got %s, want both variables in all three drills", got)

@@ -52,10 +52,11 @@ func Apply(c *cobra.Command) (applied []string, err error) {
 	}
 	var empty []*pflag.Flag
 	c.Flags().VisitAll(func(f *pflag.Flag) {
-		for _, name := range SharedNames(c, f.Name) {
-			if s, ok := readVariable(VariableOf(name), f); ok {
-				all.put(f.Name, s)
-			}
+		if err == nil {
+			err = refuseFormerVariable(c, f)
+		}
+		if s, ok := readVariable(VariableOf(f.Name), f); ok {
+			all.put(f.Name, s)
 		}
 		s, ok := all[f.Name]
 		if !ok || !Settable(f) || f.Changed || err != nil {
@@ -180,7 +181,7 @@ func Settable(f *pflag.Flag) bool {
 func flagsOf(c *cobra.Command) (names []string) {
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if Settable(f) {
-			names = append(names, option.Spellings(CommandOf(c), f.Name)...)
+			names = append(names, f.Name)
 		}
 	})
 	for _, sub := range c.Commands() {
@@ -234,4 +235,9 @@ func EffectiveValues(f *pflag.Flag) []string {
 		return nil
 	}
 	return []string{text}
+}
+
+// CommandOf returns the identifier of c in the option table. Subcommands, such as manifest run, are not in the table.
+func CommandOf(c *cobra.Command) option.Commands {
+	return option.Command(strings.TrimPrefix(c.CommandPath(), "firedrill "))
 }

@@ -53,12 +53,12 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 		}
 		var deeper *yaml.Node
 		var deeperOwner *cobra.Command
-		for pair := range slices.Chunk(section.Content, 2) {
+		for _, pair := range upgradeSection(section) {
 			key, value := pair[0].Value, pair[1]
 			from := fmt.Sprintf("%s, line %d", path, pair[0].Line)
 			switch known := flagsOf(owner); {
 			case value.ShortTag() == "!!null": // a flag without a value, or a section without keys
-				all.putKey(c, owner, key, setting{from: from, file: true})
+				all.put(option.UpgradeKey(CommandOf(c), key), setting{from: from, file: true})
 			case value.Kind == yaml.MappingNode:
 				sub, err := usage.Subcommand(owner, key)
 				if err != nil {
@@ -70,24 +70,16 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 				}
 			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
-			case !slices.Contains(known, key):
+			case !slices.Contains(known, key) && !isFormerKey(owner, key):
 				return fmt.Errorf("%s: %w", from, words.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
 			default:
-				all.putKey(c, owner, key, setting{values: valuesOf(value), from: from, file: true})
+				all.put(option.UpgradeKey(CommandOf(c), key), setting{values: valuesOf(value), from: from, file: true})
 			}
 		}
 		section = deeper
 		owner = deeperOwner
 	}
 	return nil
-}
-
-// putKey adds a key from the section of owner, if it applies to c.
-func (all settings) putKey(c, owner *cobra.Command, key string, s setting) {
-	flag := option.CurrentName(CommandOf(c), key)
-	if owner == c || slices.Contains(SharedNames(c, flag), key) {
-		all.put(flag, s)
-	}
 }
 
 // valuesOf returns the value or the list of a key, and never nil.

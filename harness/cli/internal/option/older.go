@@ -1,35 +1,33 @@
 package option
 
-// alias is the name that an option had in an earlier release. It works wherever the current name does, but is hidden from the
-// help.
-type alias struct {
+// formerKey is the name that an option had in an earlier release. It is no flag, but stored plans and configuration files have it.
+type formerKey struct {
 	former, current string
 	commands        Commands
 }
 
-var aliases = []alias{
+var formerKeys = []formerKey{
 	{former: "max-outage", current: "rto", commands: Run | Test},
 	{former: "rto", current: "max-restore-time", commands: Rehearse},
 	{former: "runs", current: "repeat", commands: Policy},
-	{former: "resume", current: "unpause", commands: GameDay},
 }
 
-// CurrentName returns the option that a name stands for in a command.
-func CurrentName(command Commands, name string) string {
-	for _, a := range aliases {
-		if a.former == name && a.commands.Has(command) {
-			return a.current
+// UpgradeKey returns the option that a key of a file stands for in a command.
+func UpgradeKey(command Commands, key string) string {
+	for _, k := range formerKeys {
+		if k.former == key && k.commands.Has(command) {
+			return k.current
 		}
 	}
-	return name
+	return key
 }
 
-// Spellings returns all names of a command's option. The current one is the last.
-func Spellings(command Commands, name string) (names []string) {
-	for _, a := range aliases {
-		if a.current == name && a.commands.Has(command) {
-			names = append(names, a.former)
+// FormerKey returns the name that an option of a command had in an earlier release, or "".
+func FormerKey(command Commands, name string) string {
+	for _, k := range formerKeys {
+		if k.current == name && k.commands.Has(command) {
+			return k.former
 		}
 	}
-	return append(names, name)
+	return ""
 }

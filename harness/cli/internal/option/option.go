@@ -4,12 +4,8 @@ import "slices"
 
 // Option is a row of the table of options.
 type Option struct {
-	Name     string   // the flag name, and the key in a plan or the configuration file
-	Commands Commands // commands that have the flag
-	// Gained lists the commands that added the flag in a later release than other commands. They ignore the environment
-	// variable and the top-level configuration key, so that existing defaults do not start to affect them. The command's own
-	// section of the configuration file still applies.
-	Gained    Commands
+	Name      string   // the flag name, and the key in a plan or the configuration file
+	Commands  Commands // commands that have the flag
 	Usual     Commands // commands that show the flag with --help
 	Plan      Level    // levels of a plan that accept the key; 0 if none
 	SkipsPlan Commands // commands that ignore the drills' key, because their flag means something else

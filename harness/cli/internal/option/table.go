@@ -13,7 +13,7 @@ var table = []Option{
 	{Name: "victim", Commands: Run | Test | GameDay | Policy, Usual: Run | GameDay, Plan: anywhere, Policy: "sweep.runbook.victim", Traits: NotRerun},
 	{Name: "replacement", Commands: Run | Test | GameDay, Plan: Disaster, Traits: TypedOnly | NotRerun},
 	{Name: "seed", Commands: drilling | Policy, Usual: Chaos, Policy: "sweep.seed", Traits: OfSearch | MayBeEmpty | NotRerun},
-	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Gained: Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
+	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
 	{Name: "twice", Commands: Run | Test, Plan: anywhere, Traits: NotRerun},
 	{Name: "parallel", Commands: Run | Test | Chaos, Usual: Test, Traits: MayBeEmpty | NotRerun},
 	{Name: "shard", Commands: Run | Test | Chaos, Usual: Test | Chaos, Traits: OfSearch | TypedOnly | NotRerun},
@@ -42,11 +42,11 @@ var table = []Option{
 
 	// Limits and expectations.
 	{Name: "within", Commands: Run | Test | GameDay | Policy, Usual: GameDay, Plan: anywhere | PolicySection, SkipsPlan: GameDay | Policy, Policy: "sweep.within", Traits: Limit | OfTeam},
-	{Name: "rto", Commands: Run | Test | GameDay | Policy, Gained: Run | Test | GameDay, Usual: Policy, Plan: anywhere, Policy: "policy.targets.rto", Traits: Objective | Limit | OfTeam | OfSweep},
+	{Name: "rto", Commands: Run | Test | GameDay | Policy, Usual: Policy, Plan: anywhere, Policy: "policy.targets.rto", Traits: Objective | Limit | OfTeam | OfSweep},
 	{Name: "rpo", Commands: Policy, Usual: Policy, Plan: Top, Policy: "policy.targets.rpo", Traits: Objective},
 	{Name: "max-result-age", Plan: Top | RehearseSection},
 	{Name: "salt", Plan: Top},
-	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Gained: GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam},
+	{Name: "strict", Commands: Run | Test | Rehearse | GameDay, Usual: Test, Plan: anywhere | RehearseSection, SkipsPlan: Rehearse, Traits: Limit | OfTeam},
 	{Name: "accept-hazard", Commands: Run | Test | GameDay, Plan: anywhere, Traits: Limit | AddsUp | TypedOnly | MayBeEmpty | OfTeam},
 	{Name: "expect-members", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_members", Traits: Expectation | Limit | OfTeam},
 	{Name: "expect-cluster-id", Commands: Run | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.expect_cluster_id", Traits: Expectation | Limit | OfTeam},
@@ -78,12 +78,12 @@ var table = []Option{
 
 	// The cluster and its traffic.
 	{Name: "members", Commands: starting, Usual: GameDay | Chaos, Plan: anywhere | RehearseSection, Policy: "sweep.members", Traits: MayBeEmpty},
-	{Name: "etcd-arg", Commands: starting, Gained: GameDay, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty},
-	{Name: "preload-keys", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
-	{Name: "preload-from", Commands: Run | Test | Policy, Gained: Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path},
-	{Name: "writers", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.writers", Traits: MayBeEmpty},
-	{Name: "rate", Commands: drilling | Policy, Gained: GameDay, Plan: anywhere | PolicySection, Policy: "sweep.rate", Traits: MayBeEmpty},
-	{Name: "value-size", Commands: drilling, Gained: GameDay, Plan: anywhere, Traits: MayBeEmpty},
+	{Name: "etcd-arg", Commands: starting, Usual: Chaos, Plan: anywhere, Traits: MayBeEmpty},
+	{Name: "preload-keys", Commands: drilling, Plan: anywhere, Traits: MayBeEmpty},
+	{Name: "preload-from", Commands: Run | Test | Policy, Plan: anywhere | PolicySection, Policy: "sweep.preload_from", Traits: Path},
+	{Name: "writers", Commands: drilling | Policy, Plan: anywhere | PolicySection, Policy: "sweep.writers", Traits: MayBeEmpty},
+	{Name: "rate", Commands: drilling | Policy, Plan: anywhere | PolicySection, Policy: "sweep.rate", Traits: MayBeEmpty},
+	{Name: "value-size", Commands: drilling, Plan: anywhere, Traits: MayBeEmpty},
 	{Name: "maintenance", Commands: Run | Test, Plan: anywhere, Traits: MayBeEmpty},
 
 	// Kubernetes on the cluster.
@@ -102,10 +102,10 @@ var table = []Option{
 
 	// Output.
 	{Name: "out", Commands: drilling | Policy, Traits: MayBeEmpty | NotRerun},
-	{Name: "report", Commands: starting, Gained: Policy, Traits: MayBeEmpty | NotRerun},
-	{Name: "junit", Commands: starting, Gained: Policy, Usual: Test | Chaos | Rehearse, Traits: MayBeEmpty | NotRerun},
+	{Name: "report", Commands: starting, Traits: MayBeEmpty | NotRerun},
+	{Name: "junit", Commands: starting, Usual: Test | Chaos | Rehearse, Traits: MayBeEmpty | NotRerun},
 	{Name: "html", Commands: starting, Usual: drilling | Policy, Traits: MayBeEmpty | NotRerun},
-	{Name: "markdown", Commands: starting, Gained: Rehearse, Usual: Test, Traits: MayBeEmpty | NotRerun},
+	{Name: "markdown", Commands: starting, Usual: Test, Traits: MayBeEmpty | NotRerun},
 	{Name: "csv", Commands: Policy, Traits: MayBeEmpty},
 	{Name: "prometheus", Commands: Policy | Rehearse, Usual: Rehearse, Traits: MayBeEmpty},
 	{Name: "output", Commands: starting | Doctor, Usual: Doctor, Traits: MayBeEmpty | NotRerun | NotProposed},

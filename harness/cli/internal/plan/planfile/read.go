@@ -146,7 +146,7 @@ func checkLevel(e entry, at option.Level) error {
 func (r Reader) readSettings(entries []entry, at option.Level, into Settings) error {
 	spellings := map[string]string{}
 	for _, e := range entries {
-		name := option.CurrentName(firstLevel(at).command, e.key)
+		name := option.UpgradeKey(firstLevel(at).command, e.key)
 		if other, isRepeated := spellings[name]; isRepeated {
 			return hint.Add(fmt.Errorf("%s: %s and %s are aliases of the same key", e.place, other, e.key), "keep only %s", name)
 		}

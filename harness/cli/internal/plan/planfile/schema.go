@@ -58,16 +58,8 @@ func Schema(flags Flags, disasters, complications, hazards []string) ([]byte, er
 func properties(flags *pflag.FlagSet, at option.Level) object {
 	all := object{}
 	for _, key := range option.PlanKeys(at) {
-		f := flags.Lookup(key)
-		if f == nil {
-			continue
-		}
-		for _, name := range option.Spellings(firstLevel(at).command, key) {
-			described := property(f)
-			if name != key {
-				described["description"] = "a former name of " + key
-			}
-			all[name] = described
+		if f := flags.Lookup(key); f != nil {
+			all[key] = property(f)
 		}
 	}
 	return all
