@@ -8,15 +8,12 @@ import (
 )
 
 const releasedTopics = `
-add-complications add-missing-programs backup-choice backup-formats backup-jobs causes check-your-application checks
-choose-a-disaster cluster-age cluster-diff cluster-directory combinations commands configuration describe-your-cluster
-disasters drill-etcd-in-docker drill-kubernetes-nodes drill-your-own-cluster evidence exit-codes faults flags
-follow-a-weekly-routine glossary host-commands hosts import-your-cluster install interrupt-a-recovery interruptions keys
-lacks manual markdown-pages measure-restore-times measurements overview packages preview-a-drill read-a-result
-recover-with-the-starters rehearse-a-backup rehearse-a-kubernetes-backup replace-lost-hosts restore-requirements
-restore-under-kubernetes run-a-game-day run-in-ci run-on-kubernetes runbooks safety scenarios search-for-failures
-security starter-runbooks stores test-a-backup-cronjob test-a-markdown-page test-a-runbook test-your-backup-job
-test-your-plan troubleshooting try-another-etcd use-pods-as-hosts versions`
+backup-formats backup-jobs causes checks choose-a-disaster cluster-diff cluster-directory combinations commands
+configuration describe-your-cluster disasters drill-your-own-cluster evidence exit-codes faults flags glossary
+host-commands hosts import-your-cluster install interruptions keys lacks manual measure-restore-times measurements
+overview packages read-a-result rehearse-a-backup replace-lost-hosts run-a-game-day run-in-ci run-on-kubernetes runbooks
+safety scenarios search-for-failures security starter-runbooks stores test-a-runbook test-your-backup-job test-your-plan
+troubleshooting versions`
 
 func embeddedPages() []manualpage.Page {
 	pages, err := manualpage.Read(manualFiles)
