@@ -28,6 +28,9 @@ type Scenario struct {
 	// VariantOf names a scenario with the same disaster or the same procedure. Reports show the measurements of both side by
 	// side.
 	VariantOf string
+	// Verbatim means that the scenario is VariantOf without its corrections to the document. A team would face the same
+	// disaster, so a game day never chooses it as a surprise.
+	Verbatim bool
 	// Premises are the preconditions, which confirm that the disaster happened. If one is not met, the drill is inconclusive.
 	Premises []Check
 	// Recover is the procedure; nil means no action is taken.

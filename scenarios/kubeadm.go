@@ -42,6 +42,7 @@ func kubeadmForceNewCluster() harness.Scenario {
 func kubeadmForceNewClusterVerbatim() harness.Scenario {
 	s := kubeadmForceNewCluster()
 	s.VariantOf = s.Name
+	s.Verbatim = true
 	s.Name = "kubeadm-force-new-cluster-verbatim"
 	s.Summary = "like kubeadm-force-new-cluster, exactly as documented: the flag stays in the manifest"
 	s.Recover = recovery.KubeadmForceNewCluster{Survivor: "m1", Verbatim: true}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -142,7 +141,7 @@ func (a *app) leftOut() string {
 		switch {
 		case sc.AtBirth:
 			atBirth = append(atBirth, sc.Name)
-		case isVerbatim(sc):
+		case sc.Verbatim:
 			verbatim = append(verbatim, sc.Name)
 		}
 	}
@@ -151,9 +150,6 @@ func (a *app) leftOut() string {
 		"  %s, because the fault occurs during cluster bootstrap\n"+
 		"  %s, because another scenario has the same fault", words.And(atBirth), words.And(verbatim))
 }
-
-// isVerbatim reports whether sc is a "-verbatim" variant, which differs from its base scenario only in the procedure.
-func isVerbatim(sc harness.Scenario) bool { return strings.HasSuffix(sc.Name, "-verbatim") }
 
 // validate checks the flag values, and parses --complication into the drill's options.
 func (o *gameDayOptions) validate() (err error) {
@@ -305,7 +301,7 @@ func (a *app) gameDayScenario(o *gameDayOptions, args []string) (harness.Scenari
 	has := o.drill.Faultable.With(harness.Faultable{Address: o.hosts.Runtime != "kubernetes"})
 	var why error // why the last scenario was rejected
 	fit := slices.DeleteFunc(all, func(sc harness.Scenario) bool {
-		if sc.AtBirth || isVerbatim(sc) || has.With(harness.NeededBy(sc.Break...)) != has {
+		if sc.AtBirth || sc.Verbatim || has.With(harness.NeededBy(sc.Break...)) != has {
 			return true
 		}
 		team, documented, err := o.jobs(sc)
