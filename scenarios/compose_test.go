@@ -69,7 +69,7 @@ func replacementCases() []drillCase {
 	empty := join.asCase()
 	empty.name = "empty-machine"
 	empty.run = func(ctx SpecContext, _ place) reports.Report {
-		return join.runOnCopyOfBuiltin(ctx, "-- cluster.yaml --\nreplacement: empty\n")
+		return join.runOnCopyOfBuiltin(ctx, "-- cluster.yaml --\nreplacement-has-containers: false\n")
 	}
 	return []drillCase{prepared, empty}
 }

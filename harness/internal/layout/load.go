@@ -176,7 +176,7 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 		n.useDockerForServices()
 	}
 	c.leaveOutEngine()
-	c.chooseReplacement(given)
+	c.setReplacement(cmp.Or(harness.Replacement(given.Replacement), harness.ReplacementPrepared))
 	slices.Sort(c.Notes)
 	slices.SortFunc(c.LeftOut, func(a, b userdir.Omitted) int { return strings.Compare(a.Name, b.Name) })
 	c.Notes = slices.Compact(c.Notes)

@@ -1,7 +1,6 @@
 package layout
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -11,13 +10,15 @@ import (
 
 func isReplacement(text string) bool { return harness.Replacement(text).Validate() == nil }
 
-// chooseReplacement applies the "replacement" setting of cluster.yaml. With etcd in Docker, "empty" there means a prepared machine
-// without containers and volumes, because released cluster directories rely on that.
-func (c *Cluster) chooseReplacement(given settings) {
-	c.Replacement = cmp.Or(harness.Replacement(given.Replacement), harness.ReplacementPrepared)
-	if c.Replacement == harness.ReplacementEmpty && c.Supervisor == Docker {
-		c.Replacement = harness.ReplacementPrepared
-		c.setEmptyDocker(true)
+// setReplacement sets the kind of replacement, and Container.EmptyReplacement of every member that has a container. A booted
+// machine has started etcd, so it always has the containers.
+func (c *Cluster) setReplacement(kind harness.Replacement) {
+	c.Replacement = kind
+	lacksContainers := c.given.ReplacementContainers != nil && !*c.given.ReplacementContainers
+	for _, m := range c.Members {
+		if m.Container != nil {
+			m.Container.EmptyReplacement = kind == harness.ReplacementEmpty || (lacksContainers && kind != harness.ReplacementBooted)
+		}
 	}
 }
 
@@ -29,21 +30,11 @@ func (c *Cluster) ChosenReplacement() harness.Replacement {
 	return ""
 }
 
-// setEmptyDocker sets Container.EmptyReplacement of every member that has a container.
-func (c *Cluster) setEmptyDocker(isEmpty bool) {
-	for _, m := range c.Members {
-		if m.Container != nil {
-			m.Container.EmptyReplacement = isEmpty
-		}
-	}
-}
-
 // Lose says which hosts a disaster destroys, and what becomes of them. If kind is "", cluster.yaml decides.
 func (c *Cluster) Lose(hosts []string, kind harness.Replacement) error {
 	c.Lost = hosts
 	if kind != "" {
-		c.Replacement = kind
-		c.setEmptyDocker(kind == harness.ReplacementEmpty)
+		c.setReplacement(kind)
 	}
 	if c.Replacement != harness.ReplacementNew {
 		return nil

@@ -1,6 +1,8 @@
 package layout
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -91,6 +93,34 @@ func TestTheDrillsReplacementOverridesThatOfTheCluster(t *testing.T) {
 	for kind, want := range map[harness.Replacement]harness.Replacement{"": harness.ReplacementBooted, harness.ReplacementEmpty: harness.ReplacementEmpty} {
 		if got := lose(t, "c", 0, kind, "m1").Replacement; got != want {
 			t.Errorf("with %q: got %s, want %s", kind, got, want)
+		}
+	}
+}
+
+func TestAnEmptyReplacementInDockerMeansTheSameInClusterYAML(t *testing.T) {
+	for _, c := range []struct {
+		settings                    string
+		kind                        harness.Replacement
+		lacksFiles, lacksContainers bool
+	}{
+		{"replacement: prepared", harness.ReplacementEmpty, true, true},
+		{"replacement: empty", "", true, true},
+		{"replacement: empty", harness.ReplacementPrepared, false, false},
+		{"replacement-has-containers: false", "", false, true},
+		{"replacement-has-containers: false", harness.ReplacementPrepared, false, true},
+		{"replacement-has-containers: false", harness.ReplacementBooted, false, false},
+	} {
+		dir := filepath.Join(t.TempDir(), "c")
+		if err := Write(dir, "docker"); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(filepath.Join(dir, settingsFile), []byte(c.settings), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		cluster := lose(t, dir, 0, c.kind, "m1")
+		files, containers := cluster.ComesBackEmpty("m1"), cluster.Members[0].Container.EmptyReplacement
+		if files != c.lacksFiles || containers != c.lacksContainers {
+			t.Errorf("%s, and %q in the drill: lacks files %t and containers %t, want %t and %t", c.settings, c.kind, files, containers, c.lacksFiles, c.lacksContainers)
 		}
 	}
 }

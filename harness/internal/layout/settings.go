@@ -36,6 +36,7 @@ type settings struct {
 	DockerStart            string `yaml:"docker-start"`
 	Endpoint               string `yaml:"control-plane-endpoint"`
 	Replacement            string
+	ReplacementContainers  *bool `yaml:"replacement-has-containers"`
 	Units                  []string
 	Auth                   string
 	Passwords              map[string]string

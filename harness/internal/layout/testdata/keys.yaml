@@ -27,6 +27,9 @@
     - key: replacement
       meaning: "[what becomes of a lost host](../07-choose-a-disaster.md#choose-what-replaces-a-lost-host), unless the drill chooses: `prepared`, `booted`, `empty`, `new` or `none`"
       default: "`prepared`"
+    - key: replacement-has-containers
+      meaning: "with etcd in Docker, `false` says that a `prepared` or `new` machine has your files and images, but no container, volume, network or data directory"
+      default: "`true`"
     - key: units
       meaning: additional services that run on every node, even without a file. `[]` starts no service from the files.
     - key: images
