@@ -46,7 +46,7 @@ func TestAnUpdateRenamesTheReplacedVictimOfAGeneratedPlan(t *testing.T) {
 	writeMembers(t, "db-1", "db-2", "db-3")
 	p.call("init plan --cluster ours", exitHeld)
 	generated := strings.ReplaceAll(fileText(t, file), "\n", "\r\n")
-	expectTexts(t, generated, "victim: db-1", "victim: db-2", "victim: db-3")
+	expectTexts(t, generated, "victim: all-but-db-2", "victim: db-2", "victim: db-3")
 	g.Expect(generated).NotTo(gomega.MatchRegexp(`\bm[123]\b`))
 
 	writeMembers(t, "db-1", "db-2", "db-4")
@@ -64,6 +64,11 @@ func TestAnUpdateRenamesTheReplacedVictimOfAGeneratedPlan(t *testing.T) {
 	g.Expect(review(released, true)).To(gomega.BeZero())
 	p.call("test member-unstartable --plan "+file, exitHeld)
 	p.same("the victim of a released plan", p.jobs[0].Options.Victims, "[db-4]")
+
+	writeMembers(t, "db-1", "db-4", "db-5")
+	g.Expect(review(updated, true).Differences).To(gomega.BeEmpty())
+	expectTexts(t, fileText(t, file), "victim: all-but-db-4")
+	writeMembers(t, "db-1", "db-2", "db-4")
 
 	chosen := strings.Replace(updated, "victim: each", "victim: db-3", 1)
 	g.Expect(review(chosen, true).Differences).To(namesTheLine)

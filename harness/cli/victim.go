@@ -9,15 +9,17 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // victimFlag adds --victim. more continues its description.
 func (o *drillFlags) victimFlag(c *cobra.Command, more string, values ...string) {
-	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5 or \""+option.AllVictims+"\""+more+" (default: set by the disaster)")
+	c.Flags().StringArrayVar(&o.victims, "victim", nil, "inject the fault on these `hosts`, such as m4,m5, "+option.AllButPrefix+"m2 or \""+option.AllVictims+"\""+more+" (default: set by the disaster)")
 	usage.Complete(c, "victim", append(values, option.AllVictims, "m1", "m2", "m3")...)
 }
 
@@ -32,6 +34,16 @@ func (o *drillFlags) choosesAllHosts(sc harness.Scenario) bool {
 	options.Victims = o.victimNames()
 	choices, _, err := drill.VictimChoices(sc, options)
 	return err == nil && choices[0].Survivor == "" && choices[0].Subject != ""
+}
+
+// mentionOtherVictims says so if a disaster affects more hosts than --victim names, because the drill's title may then name none
+// of them.
+func (a *app) mentionOtherVictims(r request, j batch.Job) {
+	named := r.options.victimNames()
+	isComplete := len(named) == 0 || len(named) >= len(j.Options.Victims) || j.Options.EachVictim || strings.HasPrefix(named[0], option.AllButPrefix)
+	if !isComplete {
+		a.sayProgress("%s cannot affect only %s, so its victims are %s", r.scenario.Name, words.And(named), words.And(j.Options.Victims))
+	}
 }
 
 // hostList splits a list of hosts at spaces and commas.

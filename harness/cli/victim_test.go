@@ -38,6 +38,27 @@ func TestEachDrillGetsItsOwnVictims(t *testing.T) {
 	}
 }
 
+func TestTheVictimsAreNamedAsTheTitleNamesThem(t *testing.T) {
+	const mention = "cannot affect only"
+	for victim, want := range map[string]string{
+		"all-but-db-2":    "",
+		"all-but-m2":      "",
+		"db-1,db-3":       "",
+		"db-1":            "quorum-lost cannot affect only db-1, so its victims are db-1 and db-3",
+		"all-but-db-9":    "the survivor db-9 is not a host",
+		"all-but-db-2,m1": "cannot be combined with host names",
+	} {
+		s, code := withDisasters(t, "run quorum-lost --victim "+victim+onSample)
+		said := s.stdout.String() + s.stderr.String()
+		if !strings.Contains(said, want) || strings.Contains(said, mention) != strings.Contains(want, mention) {
+			t.Errorf("--victim %s: got %q, want %q", victim, said, want)
+		}
+		if want == "" && (code != exitHeld || fmt.Sprint(s.options[0].Victims) != "[db-1 db-3]") {
+			t.Errorf("--victim %s: got exit %d, want a drill without db-1 and db-3\n%s", victim, code, said)
+		}
+	}
+}
+
 func TestADrillThatBreaksNamesItsVictim(t *testing.T) {
 	s := newTestApp(t)
 	s.disasters = scenarios.Disasters()

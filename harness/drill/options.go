@@ -78,8 +78,8 @@ type Options struct {
 	Faultable harness.Faultable
 
 	// Victims lists hosts that the disaster must affect, by any of their names; nil selects the default. "all" stands for
-	// every host, unless one has that name. EachVictim means that the caller runs one drill for each of VictimChoices.
-	// {victim} and {survivor} in Runbook expand to host names.
+	// every host, and "all-but-m2" for every host except m2, unless one has that name. EachVictim means that the caller runs
+	// one drill for each of VictimChoices. {victim} and {survivor} in Runbook expand to host names.
 	Victims    []string
 	EachVictim bool
 

@@ -65,6 +65,11 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 		return withAllVictims(s, names)
 	}
 
+	names, err := withoutAllBut(s, names, cluster)
+	if err != nil {
+		return s, err
+	}
+
 	var named []string
 	choices := slices.Clone(s.Choices)
 	for _, name := range names {
@@ -94,6 +99,44 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 			words.Count(len(s.Victims.Hosts), "host"), victimFlagValue(s.Victims.Hosts, hostnamesOf(s, cluster)))
 	}
 	return s.WithVictims(choices[0]), nil
+}
+
+// allButPrefix, followed by a host, stands for all other hosts in Options.Victims.
+const allButPrefix = "all-but-"
+
+// withoutAllBut replaces a name with allButPrefix by the hosts that it stands for, unless a host has that name.
+func withoutAllBut(s harness.Scenario, names []string, cluster *layout.Cluster) ([]string, error) {
+	at := slices.IndexFunc(names, func(name string) bool {
+		return strings.HasPrefix(name, allButPrefix) && (cluster == nil || cluster.HostNamed(name) == "")
+	})
+	if at < 0 {
+		return names, nil
+	}
+	if len(names) > 1 {
+		return nil, hint.Add(fmt.Errorf("--victim %s cannot be combined with host names", words.Quote(names[at])), "pass one or the other")
+	}
+
+	name := strings.TrimPrefix(names[0], allButPrefix)
+	survivor := name
+	if cluster != nil {
+		survivor = cluster.HostNamed(name)
+	}
+	hosts := s.Given.Hosts()
+	hostnames := hostnamesOf(s, cluster)
+	switch {
+	case !slices.Contains(hosts, survivor):
+		return nil, hint.Add(fmt.Errorf("the survivor %s is not a host with an etcd member", words.Quote(name)), "choose from %s", victimFlagValue(hosts, hostnames))
+	case len(hosts) == 1:
+		return nil, hint.Add(fmt.Errorf("--victim %s leaves no victim, because the cluster has only that member", words.Quote(names[0])), "omit --victim")
+	}
+
+	var victims []string
+	for _, host := range hosts {
+		if host != survivor {
+			victims = append(victims, hostnames[host])
+		}
+	}
+	return victims, nil
 }
 
 // victimFlagValue returns hosts as a value of --victim.

@@ -9,10 +9,11 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
-// The values of --victim that name no host.
+// The values of --victim that are no names of hosts.
 const (
-	EachVictim = "each" // one drill for each choice
-	AllVictims = "all"  // every host at once; see drill.Options.Victims
+	EachVictim   = "each"     // one drill for each choice
+	AllVictims   = "all"      // every host at once; see drill.Options.Victims
+	AllButPrefix = "all-but-" // followed by the only host that is no victim
 )
 
 // The placeholders for the hosts of a disaster.

@@ -63,7 +63,7 @@ func (r Review) acceptsVictim(d planfile.Disaster, victim string) bool {
 // victimName returns the user's name of a host such as m1, or "" if that host cannot be the disaster's victim.
 func (r Review) victimName(d planfile.Disaster, host string) string {
 	hostnames, _ := r.hostnamesWithVictim(d, host) // nil after an error
-	return hostnames[host]
+	return generate.WithHostname(host, hostnames)
 }
 
 // hostnamesWithVictim maps the drill's host names to the user's. It returns an error if the disaster cannot have this victim.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
@@ -22,8 +23,8 @@ var PlannedReplacements = map[string][]harness.Replacement{
 }
 
 // PlannedVictims has the disasters that get only one choice of victims, so that a new plan stays short. The plan has the
-// user's names of these hosts.
-var PlannedVictims = map[string]string{"quorum-lost": "m1", "member-corrupt": "m2", "member-unstartable": "m3"}
+// user's names of these hosts. Each value names the host that the drill's title names.
+var PlannedVictims = map[string]string{"quorum-lost": option.AllButPrefix + "m2", "member-corrupt": "m2", "member-unstartable": "m3"}
 
 // chooseDrills sets the victim and the replacements with which a new plan tests a runbook.
 func (g Generator) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook) error {
@@ -54,10 +55,19 @@ func (g Generator) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook)
 		return err
 	}
 	choices, hostnames, err := drill.VictimChoices(sc, g.options(draft))
-	if err == nil && len(choices) > 1 && hostnames[victim] != "" { // omitRefused reports the error
-		runbook.Victim = hostnames[victim]
+	if err == nil && len(choices) > 1 { // omitRefused reports the error
+		runbook.Victim = WithHostname(victim, hostnames)
 	}
 	return nil
+}
+
+// WithHostname returns a value of PlannedVictims with the user's name of its host, or "" if the cluster lacks that host.
+func WithHostname(victim string, hostnames map[string]string) string {
+	host := strings.TrimPrefix(victim, option.AllButPrefix)
+	if hostnames[host] == "" {
+		return ""
+	}
+	return strings.TrimSuffix(victim, host) + hostnames[host]
 }
 
 // omitRefused removes the replacements and the disasters that a drill would refuse for the cluster, and returns a warning for each.
