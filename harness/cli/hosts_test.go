@@ -12,7 +12,7 @@ func TestFlagsOfPodsAreRepeatedInLaterCommands(t *testing.T) {
 	c, p := &cobra.Command{}, hostFlags{}
 	p.add(c, false)
 	c.Flags().Int("runs", 1, "")
-	if err := c.ParseFlags([]string{"--runtime=kubernetes", "--repeat=3", "--storage-class=fast", "--namespace=drills", "--image=x:1"}); err != nil {
+	if err := c.ParseFlags([]string{"--runtime=kubernetes", "--runs=3", "--storage-class=fast", "--namespace=drills", "--image=x:1"}); err != nil {
 		t.Fatal(err)
 	}
 	if got := strings.Join(p.podWords(), " "); got != "--namespace drills --storage-class fast" {

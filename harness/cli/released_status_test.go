@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -54,7 +55,8 @@ func TestReleasedPlanWithFourStartersGivesItsDrills(t *testing.T) {
 }
 
 // The plan got its key `backups` after the drill. A drill of that release is current only with the same plan, so the test
-// compares the drills without that key, and the other rows with it.
+// compares the drills without that key, and the other rows with it. That release has computed the checksums of a
+// starter in another way, so its pass shows as changed, and has no recovery time.
 func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 	needs.Declare(t, needs.CPU)
 	p := newReleasedImportApp(t)
@@ -71,10 +73,12 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 	keys["drills"] = ofDrills["drills"]
 
 	namesDrill := func(text string) bool { return strings.Contains(text, "-lost") || strings.HasPrefix(text, "runbooks/") }
-	expectKept(t, "../status.json", keys, namesDrill)
+	expectTexts(t, string(keys["drills"]), `"state":"changed"`)
+	stored := regexp.MustCompile(`,\s*"recovery_time_ms": ?\d+`).ReplaceAll(readStored(t, "../status.json"), nil)
+	expectKeptOf(t, "status.json", stored, keys, namesDrill)
 	for line := range strings.Lines(fileText(t, "../status.prom")) {
 		series, _, isSample := strings.Cut(line, "} ") // each has the label "plan"
-		if isSample && !strings.Contains(metrics+moreMetrics, series+"} ") {
+		if isSample && !strings.HasPrefix(series, "firedrill_status_drill_recovery_seconds") && !strings.Contains(metrics+moreMetrics, series+"} ") {
 			t.Errorf("the series %s} is missing", series)
 		}
 	}

@@ -41,8 +41,8 @@ func TestReleasedInterface(t *testing.T) {
 
 // withdrawn are the released entries that have an upgrade step in the changelog.
 var withdrawn = []string{
-	"flag firedrill gameday --unpause", "flag firedrill policy --repeat VALUE", "flag firedrill rehearse --max-restore-time VALUE",
-	"flag firedrill run --rto VALUE", "flag firedrill test --rto VALUE", "variable FIREDRILL_MAX_OUTAGE", "variable FIREDRILL_RUNS",
+	"flag firedrill gameday --resume", "flag firedrill policy --runs VALUE", "flag firedrill rehearse --rto VALUE",
+	"flag firedrill run --max-outage VALUE", "flag firedrill test --max-outage VALUE", "variable FIREDRILL_MAX_OUTAGE", "variable FIREDRILL_RUNS",
 }
 
 // commandLine lists what a script can rely on, an entry each.

@@ -71,7 +71,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 			case option.Named(key).Is(option.TypedOnly):
 				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
 			case !slices.Contains(known, key) && !isFormerKey(owner, key):
-				return fmt.Errorf("%s: %w", from, words.Unknown("flag", key, known, usage.FullHelp(owner)+" lists the flags"))
+				return fmt.Errorf("%s: %w", from, words.Unknown("flag", key, slices.Compact(slices.Sorted(slices.Values(known))), usage.FullHelp(owner)+" lists the flags"))
 			default:
 				all.put(option.UpgradeKey(CommandOf(c), key), setting{values: valuesOf(value), from: from, file: true})
 			}
