@@ -112,7 +112,7 @@ func TestTheWorstDrillDecides(t *testing.T) {
 		"violated inconclusive held":           1,
 		"violated broke held":                  3,
 		"--label label-violated":               1,
-		"--parallel 4 held violated":         1,
+		"--parallel 4 held violated":           1,
 		"--parallel 2 broke held inconclusive": 3,
 	} {
 		s := newTestApp(t)
