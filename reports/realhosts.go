@@ -120,4 +120,6 @@ type PlanPart struct {
 type PlanFact struct {
 	Name   string   `json:"name"`
 	Values []string `json:"values"`
+	// IsHostName marks the fact whose only value is the user's name of a host.
+	IsHostName bool `json:"-"`
 }

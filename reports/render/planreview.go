@@ -52,7 +52,7 @@ func (s Style) planParts(b *strings.Builder, parts []reports.PlanPart) {
 
 // withUserName returns a host's part under the user's name. The drill's own name becomes a fact, because the evidence uses it.
 func withUserName(part reports.PlanPart) reports.PlanPart {
-	at := slices.IndexFunc(part.Facts, func(f reports.PlanFact) bool { return f.Name == "host name" })
+	at := slices.IndexFunc(part.Facts, func(f reports.PlanFact) bool { return f.IsHostName })
 	if at < 0 || part.Facts[at].Values[0] == part.Name {
 		return part
 	}

@@ -77,7 +77,9 @@ func (p *preview) leftOut(files []userdir.Omitted) {
 
 func (p *preview) host(m layout.Member) {
 	p.begin("host", m.Host)
-	p.add("host name", m.Hostname)
+	if m.Hostname != "" {
+		p.parts[len(p.parts)-1].Facts = []reports.PlanFact{{Name: "host name", Values: []string{m.Hostname}, IsHostName: true}}
+	}
 	p.add("aliases", m.Aliases...)
 	if m.Address.IsValid() {
 		p.add("address", m.Address.String())

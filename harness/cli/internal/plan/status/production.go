@@ -84,12 +84,12 @@ func difference(name, detail, advice string) Row {
 	return Row{Name: name, State: Inconclusive, Detail: detail, Advice: advice}
 }
 
-const noRestore = "no runbook restores a backup"
-
 func (p *Plan) missingRestore() Row {
 	create := "firedrill runbook new data-lost runbooks/from-backup.sh --cluster " + words.Quote(p.Cluster.Path)
-	return difference("restore", noRestore,
+	row := difference("restore", "no runbook restores a backup",
 		fmt.Sprintf("add the disaster data-lost to %s; `%s` writes a runbook for it", p.Path, create))
+	row.lacksRestore = true
+	return row
 }
 
 func (p *Plan) compareEtcd(drill *reports.Report, file *reports.RehearsedFile) Row {

@@ -49,12 +49,13 @@ type Row struct {
 	// Ignored is set for a check that is shown, but does not affect the verdict.
 	Ignored bool `json:"ignored,omitempty"`
 
-	run         *results.Run   // the run that determines the state, if any
-	repetitions []*results.Run // the runs of its command with today's inputs, the newest first
-	assumption  string         // of a pass; it has its own line, because a long detail is cut
-	isCurrent   bool           // the run is a result for today's inputs
-	isForeign   bool           // the run's checksums have another machine's salt
-	meetsLimits bool           // the run passes with today's limits, whatever its inputs and its age
+	run          *results.Run   // the run that determines the state, if any
+	repetitions  []*results.Run // the runs of its command with today's inputs, the newest first
+	assumption   string         // of a pass; it has its own line, because a long detail is cut
+	isCurrent    bool           // the run is a result for today's inputs
+	isForeign    bool           // the run's checksums have another machine's salt
+	lacksRestore bool           // the difference is that no drill restored a backup
+	meetsLimits  bool           // the run passes with today's limits, whatever its inputs and its age
 }
 
 // Status says whether a plan's recovery is proven. Its JSON form is the output of `firedrill status --json`.

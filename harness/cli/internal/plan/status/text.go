@@ -67,8 +67,8 @@ func (s *Status) answer() string {
 	}
 	switch {
 	case len(s.Differences) == 0:
-	case s.Differences[0].Detail == noRestore:
-		text.WriteString("; " + noRestore)
+	case s.Differences[0].lacksRestore:
+		text.WriteString("; " + s.Differences[0].Detail)
 	default:
 		text.WriteString("; they differ from production")
 	}
