@@ -1,49 +1,65 @@
 package cli
 
 import (
+	"errors"
 	"io"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
 func (a *app) checkCommand() *cobra.Command {
+	var out drillFiles
 	c := &cobra.Command{
 		Use:   "check DIR",
 		Short: "show the result of the last command or of one drill",
 		Long: "Re-evaluate stored evidence, and print the result. No cluster is started. If DIR is the directory of all runs, such as\n" +
-			"firedrill-runs, the result covers every drill of the last command. DIR can also be the directory of one drill.\n\n" +
+			"firedrill-runs, the result covers every drill of the last command. DIR can also be the directory of one drill.\n" +
+			"--html writes the same page as the command that ran the drills.\n\n" +
 			"Exit codes: 0 passed, 1 failed, 2 inconclusive, 3 internal or usage error.",
 		Example: `  # Show the result of the last command
   firedrill check firedrill-runs
 
   # Show every check result of the last drill
-  firedrill check firedrill-runs/latest --verbose`,
+  firedrill check firedrill-runs/latest --verbose
+
+  # Write the page of the last drill
+  firedrill check firedrill-runs/latest --html drill.html`,
 		Args: usage.OneArg,
 		RunE: func(_ *cobra.Command, args []string) error {
+			if err := out.Check(); err != nil {
+				return err
+			}
+			if err := out.Clear(); err != nil {
+				return err
+			}
 			if exists(filepath.Join(args[0], sweep.ResultFile)) && !batch.HasJournal(args[0]) {
-				return a.checkSweep(args[0])
+				return a.checkSweep(args[0], out)
 			}
 			if batch.HasDrills(args[0]) {
-				return a.checkLastCommand(args[0])
+				return a.checkLastCommand(args[0], out)
 			}
-			return a.checkDrill(args[0])
+			return a.checkDrill(args[0], out)
 		},
 	}
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
+	addDrillFiles(c.Flags(), &out)
 	return c
 }
 
-func (a *app) checkDrill(dir string) error {
+func (a *app) checkDrill(dir string, out drillFiles) error {
 	report, err := a.rejudge(dir)
 	if err != nil {
 		return err
@@ -55,18 +71,40 @@ func (a *app) checkDrill(dir string) error {
 	if oneOfSeveral && filepath.Base(dir) == "latest" {
 		a.console.Say("\nThis is only the last of several drills. `firedrill check %s` shows them all.", words.Quote(filepath.Dir(filepath.Clean(dir))))
 	}
-	return err
+	return errors.Join(err, out.Write([]render.Outcome{batch.OutcomeOf(report)}))
 }
 
-func (a *app) checkSweep(dir string) error {
+func (a *app) checkSweep(dir string, out drillFiles) error {
 	result, err := sweep.Read(dir)
 	if err != nil {
 		return err
 	}
-	return a.showSweep(&policyOptions{}, result)
+	o := &policyOptions{}
+	shown := a.showSweep(o, result)
+
+	result = sweeprun.Printed(result)
+	return errors.Join(shown, out.WriteBy(map[string]func(io.Writer) error{
+		"--report": result.Encode,
+		"--junit":  func(w io.Writer) error { return render.SweepJUnit(w, result) },
+		"--html":   func(w io.Writer) error { return o.sweepPage(w, result) },
+		"--markdown": func(w io.Writer) error {
+			_, err := io.WriteString(w, render.SweepMarkdown(result))
+			return err
+		},
+	}))
 }
 
-func (a *app) checkLastCommand(dir string) error {
+func (a *app) checkRehearsal(r reports.Rehearsal, out drillFiles) error {
+	took := time.Duration(r.Phases.Recovered) * time.Millisecond
+	return errors.Join(a.showRehearsal(r, a.console.Style), out.WriteBy(map[string]func(io.Writer) error{
+		"--report":   r.Encode,
+		"--junit":    func(w io.Writer) error { return render.RehearsalJUnit(w, r, took, nil) },
+		"--html":     func(w io.Writer) error { return render.RehearsalHTML(w, r, nil) },
+		"--markdown": func(w io.Writer) error { return render.RehearsalMarkdown(w, r, nil) },
+	}))
+}
+
+func (a *app) checkLastCommand(dir string, out drillFiles) error {
 	last, err := batch.LastCommand(dir, a.rejudge, a.console.Say)
 	if err != nil {
 		return err
@@ -74,13 +112,13 @@ func (a *app) checkLastCommand(dir string) error {
 
 	switch {
 	case last.Rehearsal != nil:
-		return a.showRehearsal(*last.Rehearsal, a.console.Style)
+		return a.checkRehearsal(*last.Rehearsal, out)
 	case last.Search != nil:
-		return a.showSearch(*last.Search)
+		return errors.Join(a.showSearch(*last.Search), writeSearch(out, *last.Search))
 	case last.SweepDir != "":
-		return a.checkSweep(filepath.Join(dir, last.SweepDir))
+		return a.checkSweep(filepath.Join(dir, last.SweepDir), out)
 	}
-	return a.showCheckedDrills(last.Drills)
+	return errors.Join(a.showCheckedDrills(last.Drills), out.Write(last.Drills))
 }
 
 func (a *app) showCheckedDrills(outcomes []render.Outcome) error {

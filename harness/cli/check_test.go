@@ -52,7 +52,7 @@ func TestCheckCoversTheWholeLastCommand(t *testing.T) {
 	s.expectCheck(t, out, exitBroke, "2 drills: 1 passed, 1 broke")
 
 	// A command that is killed leaves the same files as one that still runs.
-	s.during = func(context.Context) { s.expectCheck(t, out, exitBroke, "there is no report") }
+	s.during = func(context.Context) { s.expectCheck(t, out, exitBroke, "1 drill: 1 missing") }
 	s.execute(t.Context(), "run", "held", "--out", out)
 	s.expectCheck(t, out, exitHeld, "PASSED held on process")
 
@@ -103,6 +103,76 @@ func TestCheckShowsAPolicyAndASearch(t *testing.T) {
 
 	chaosApp(t, "").execute(t.Context(), "chaos", "--for", "1ns")
 	p.expectCheck(t, defaultRunsDir, exitHeld, "1 schedule passed")
+}
+
+// checkedFiles runs check with all output flags, and returns the content of each file by its flag.
+func checkedFiles(t *testing.T, rejudge func(string) (reports.Report, error), dir string, want int) map[string]string {
+	t.Helper()
+	pages := t.TempDir()
+	flags := []string{"report", "junit", "html", "markdown"}
+	args := []string{"check", dir}
+	for _, flag := range flags {
+		args = append(args, "--"+flag, filepath.Join(pages, flag))
+	}
+	for range 2 { // the second command replaces the files of the first
+		s := newTestApp(t)
+		s.rejudge = rejudge
+		if got := s.execute(t.Context(), args...); got != want || strings.Contains(s.stderr.String(), "did not write it") {
+			t.Fatalf("got exit code %d, want %d:\n%s%s", got, want, &s.stdout, &s.stderr)
+		}
+	}
+	files := map[string]string{}
+	for _, flag := range flags {
+		files[flag] = fileText(t, filepath.Join(pages, flag))
+	}
+	return files
+}
+
+func TestCheckWritesThePagesOfStoredResults(t *testing.T) {
+	dir := releasedResults(t)
+	for name, want := range map[string]struct {
+		code  int
+		title string
+	}{
+		"drills/power-cut": {exitHeld, "etcd-power-cut"},
+		"results/sweep":    {exitInconclusive, "every-minute"},
+	} {
+		files := checkedFiles(t, drill.Rejudge, filepath.Join(dir, name), want.code)
+		for _, text := range files {
+			expectTexts(t, text, want.title)
+		}
+		expectTexts(t, files["html"], "<!DOCTYPE html>")
+	}
+}
+
+func TestCheckWritesThePageOfACommandOrOfOneOfItsDrills(t *testing.T) {
+	s := storingApp(t)
+	out := t.TempDir()
+	s.execute(t.Context(), "run", "violated", "held", "--out", out)
+
+	expectTexts(t, checkedFiles(t, s.rejudge, out, exitViolated)["html"], "2 fire drills: 1 passed, 1 failed")
+	one := checkedFiles(t, s.rejudge, filepath.Join(out, "20000101-000000-1"), exitHeld)
+	expectTexts(t, one["markdown"], "## PASSED: held")
+	expectTexts(t, one["junit"], `tests="1" failures="0" errors="0"`)
+
+	s.during = func(context.Context) {
+		expectTexts(t, checkedFiles(t, s.rejudge, out, exitBroke)["markdown"], "## MISSING: held")
+	}
+	s.execute(t.Context(), "run", "held", "--out", out)
+}
+
+func TestCheckReplacesNoOtherFile(t *testing.T) {
+	dir := filepath.Join(releasedResults(t), "drills", "power-cut")
+	notes := filepath.Join(t.TempDir(), "notes.html")
+	writeInput(t, notes, "<p>our notes</p>")
+	for file, want := range map[string]string{notes: "firedrill did not write it", filepath.Join(dir, "report.json"): "is part of a stored result"} {
+		before := fileText(t, file)
+		_, said, code := command(t.Context(), "check", dir, "--report", file)
+		if code != exitBroke || fileText(t, file) != before {
+			t.Errorf("%s: got exit code %d, want 3 and an unchanged file", file, code)
+		}
+		expectTexts(t, said, want)
+	}
 }
 
 func TestCheckIgnoresTheComparisonOfAGameDay(t *testing.T) {
@@ -196,6 +266,9 @@ func TestAPlansRehearsalsReachTheRecord(t *testing.T) {
 	}
 	p.call("rehearse --json", exitViolated, "night.db")
 	p.expectCheck(t, defaultRunsDir, exitViolated, "night.db")
+	for _, text := range checkedFiles(t, nil, defaultRunsDir, exitViolated) {
+		expectTexts(t, text, "night.db")
+	}
 	p.call("report record firedrill-runs", exitHeld, "1 restore test", "<td>open</td>")
 
 	verdict = harness.Held

@@ -101,7 +101,7 @@ func (a *app) showMerged(outcomes []render.Outcome) (err error) {
 		}
 	}
 	for _, why := range slices.Sorted(maps.Keys(missing)) {
-		a.console.Complain(hint.Add(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "see the log of the job that should have run these drills"))
+		a.console.Complain(hint.Add(fmt.Errorf("%s: %s", why, strings.Join(missing[why], ", ")), "see the log of the job that should have run these drills; to show only one drill, run `firedrill check DIR`"))
 	}
 	return err
 }

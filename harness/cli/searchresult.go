@@ -22,7 +22,16 @@ func (a *app) showSearch(s reports.Search) error {
 // concludeSearch shows the result of a search, and writes the output files.
 func (a *app) concludeSearch(files drillFiles, s reports.Search) error {
 	shown := a.showSearch(s)
-	written := files.WriteBy(map[string]func(io.Writer) error{
+	written := writeSearch(files, s)
+	var violated []render.Outcome
+	for _, v := range s.Violations {
+		violated = append(violated, render.Outcome{Scenario: v.Report.Scenario, Report: v.Report})
+	}
+	return errors.Join(shown, written, a.annotate(violated))
+}
+
+func writeSearch(files drillFiles, s reports.Search) error {
+	return files.WriteBy(map[string]func(io.Writer) error{
 		"--report": console.Line(s),
 		"--junit":  func(w io.Writer) error { return render.SearchJUnit(w, s) },
 		"--html":   func(w io.Writer) error { return render.SearchHTML(w, s) },
@@ -31,9 +40,4 @@ func (a *app) concludeSearch(files drillFiles, s reports.Search) error {
 			return err
 		},
 	})
-	var violated []render.Outcome
-	for _, v := range s.Violations {
-		violated = append(violated, render.Outcome{Scenario: v.Report.Scenario, Report: v.Report})
-	}
-	return errors.Join(shown, written, a.annotate(violated))
 }

@@ -23,6 +23,7 @@ type Outcome struct {
 	Took     time.Duration // wall clock, provisioning and teardown included
 	Report   reports.Report
 	Err      error // an internal error; Report is then invalid
+	Missing  bool  // Err only says that a planned drill has no report; the drill may never have run
 	// Comparison compares a game day with the documented procedure. It is nil if that procedure was not run.
 	Comparison *reports.Comparison
 }

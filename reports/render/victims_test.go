@@ -81,3 +81,19 @@ func TestOnlyAVerboseResultNamesWhatWasNotVaried(t *testing.T) {
 		}
 	}
 }
+
+func TestAPlansPageOmitsWhatWasNotVaried(t *testing.T) {
+	for plan, want := range map[string]bool{"": true, "digest": false} {
+		drills := struckInTurn("h")[:1]
+		drills[0].Report.Batch = &harness.Batch{Plan: plan}
+		var page strings.Builder
+		if err := render.HTML(&page, drills); err != nil {
+			t.Fatal(err)
+		}
+		for _, text := range []string{page.String(), render.Markdown(drills)} {
+			if got := strings.Contains(text, "ot varied"); got != want {
+				t.Errorf("with the plan %q, the page names what was not varied: got %t, want %t", plan, got, want)
+			}
+		}
+	}
+}

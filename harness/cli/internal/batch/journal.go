@@ -237,14 +237,15 @@ func LastCommand(dir string, judge func(dir string) (reports.Report, error), say
 	var outcomes []render.Outcome
 	for _, entry := range content.Drills {
 		if entry.Directory == "" {
-			outcomes = append(outcomes, render.Outcome{Scenario: entry.Name, Took: entry.Took, Err: errNoReport})
+			neverEnded := entry.Took == 0
+			outcomes = append(outcomes, render.Outcome{Scenario: entry.Name, Took: entry.Took, Err: errNoReport, Missing: neverEnded})
 			continue
 		}
 		report, err := judge(filepath.Join(dir, entry.Directory))
 		if err != nil {
 			return nil, err
 		}
-		outcome := outcomeOf(report)
+		outcome := OutcomeOf(report)
 		outcome.Took = entry.Took
 		outcomes = append(outcomes, outcome)
 	}

@@ -14,7 +14,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-var errNoReport = errors.New("there is no report, because firedrill broke or the drill was not run")
+var (
+	errNoReport = errors.New("there is no report, because firedrill broke or the drill was not run")
+	errNotGiven = errors.New("the command planned this drill, but its report is not among these results")
+)
 
 // Merge combines report files, and returns an outcome for every drill that was planned. A drill without a report gets an error
 // as its outcome.
@@ -63,7 +66,7 @@ func merged(drills []reports.Report) ([]render.Outcome, error) {
 	versions := map[string]string{} // etcd version by command
 	for _, r := range drills {
 		if r.Batch == nil {
-			outcomes = append(outcomes, outcomeOf(r))
+			outcomes = append(outcomes, OutcomeOf(r))
 			continue
 		}
 		command := commandOf(r)
@@ -110,27 +113,29 @@ func withMissingDrills(have map[reportKey]reports.Report) []render.Outcome {
 	var outcomes []render.Outcome
 	for drill := 1; drill <= first.Batch.Drills(); drill++ {
 		if r, ok := have[reportKey{drill, false}]; ok {
-			outcomes = append(append(outcomes, outcomeOf(r)), secondTime(have, drill)...)
+			outcomes = append(append(outcomes, OutcomeOf(r)), secondTime(have, drill)...)
 			continue
 		}
 		position := *first.Batch
 		position.Drill = drill
 		position.ID = ""
-		why := errNoReport
+		why := errNotGiven
 		if position.Shards > 0 {
 			position.Shard = shardOf(drill, position.Shards)
 			if !seen[position.Shard] {
 				why = fmt.Errorf("shard %d of %d is missing", position.Shard, position.Shards)
 			}
 		}
-		outcomes = append(outcomes, render.Outcome{Scenario: position.Scenario(drill), Runtime: first.Runtime, Err: why, Report: reports.Report{Batch: &position}})
+		outcomes = append(outcomes, render.Outcome{
+			Scenario: position.Scenario(drill), Runtime: first.Runtime, Err: why, Missing: true, Report: reports.Report{Batch: &position},
+		})
 		outcomes = append(outcomes, secondTime(have, drill)...)
 	}
 	return outcomes
 }
 
-// outcomeOf returns the outcome of a stored drill. The duration is taken from the latest timestamp in the report.
-func outcomeOf(r reports.Report) render.Outcome {
+// OutcomeOf returns the outcome of a stored drill. The duration is taken from the latest timestamp in the report.
+func OutcomeOf(r reports.Report) render.Outcome {
 	took := slices.Max(append(slices.Collect(maps.Values(r.Moments)), 0))
 	return render.Outcome{Scenario: r.Scenario, Runtime: r.Runtime, Seed: r.Seed, Took: time.Duration(took) * time.Millisecond, Report: r}
 }

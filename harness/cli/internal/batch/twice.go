@@ -44,7 +44,7 @@ func keyOf(r reports.Report) reportKey {
 // drill passed and the second report is missing, the outcome is an error.
 func secondTime(have map[reportKey]reports.Report, drill int) []render.Outcome {
 	if second, ok := have[reportKey{drill, true}]; ok {
-		return []render.Outcome{outcomeOf(second)}
+		return []render.Outcome{OutcomeOf(second)}
 	}
 	first := have[reportKey{drill, false}]
 	if first.Occurrence != harness.FirstTime || first.Verdict != harness.Held {

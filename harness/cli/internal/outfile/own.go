@@ -17,7 +17,8 @@ var ownStart = lazyregexp.New(`\A(?s:` +
 	`|# HELP firedrill_` +
 	`|policy,interval,time_scale,runtime,etcd_version,` +
 	`|\s*<!DOCTYPE html>.*<div class="masthead"><b>firedrill</b>` +
-	`|## [\d,]+ fire drills?: (\d+ (passed|failed|held|violated|inconclusive|broke)|no drill was run)` +
+	`|## [\d,]+ fire drills?: (\d+ (passed|failed|held|violated|inconclusive|broke|missing)|no drill was run)` +
+	`|## (BROKE|MISSING): [^\n]*\n\n[^\n]*, so this result says nothing about the procedure\.` +
 	`|## BROKE: no result\n\nThe rehearsal ended` +
 	`|## (PASSED|FAILED|HELD|VIOLATED|INCONCLUSIVE|BROKE): .*(\n[OI]n [^\n]*, (seed -?\d|\d+ member)|· etcd [^\n]* · seed \d)` +
 	`|## ((PASSED|FAILED|HELD|VIOLATED|INCONCLUSIVE): policy |Policy [^\n]*: [A-Z]+\n).*\n- \*\*runs\*\*: \d)`)

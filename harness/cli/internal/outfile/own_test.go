@@ -53,6 +53,7 @@ func TestIsOwn(t *testing.T) {
 		"## Policy nightly: VIOLATED\n\n- **runs**: 29 of 30 drills, 5 runs each of 6 points\n":       true,
 		"## 0 fire drills: no drill was run\n":                                                        true,
 		"## PASSED: data-lost\n\nIt was down.\n\nOn container, etcd 3.7.3, seed 4\n":                  true,
+		"## 2 fire drills: 2 missing\n":                                                               true,
 		"## FAILED: our review\n\nOn Monday, etcd was down.\n":                                        false,
 		"## HELD: our review\n\nOn Monday, etcd was down.\n":                                          false,
 		"## 3 fire drills: what we have learned\n":                                                    false,

@@ -14,11 +14,7 @@ import (
 // Drill returns the sections of a drill or a game day. id must be unique in its HTML report.
 func Drill(o Outcome, id string, out Output) Result {
 	if o.Err != nil {
-		return Result{
-			ID: id, Verdict: Broke, Tone: harness.Inconclusive.String(), Title: o.verdictName(), Setting: fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed),
-			Sentence: "firedrill broke before it could evaluate the drill, so this result says nothing about the procedure.",
-			Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
-		}
+		return withoutReport(o, id)
 	}
 	r := withUserNames(o.Report)
 	result := drillHeader(r)
@@ -29,7 +25,7 @@ func Drill(o Outcome, id string, out Output) Result {
 		return failureOnScreen(result, r)
 	}
 	addAssumed(&result, r)
-	if out != Screen {
+	if out == Text || (out != Screen && !isOfPlan(r)) { // a plan's page shows the variations as drills of their own
 		result.NotVaried = notVaried(r)
 	}
 	if out == HTML && r.GameDay == nil {
@@ -76,6 +72,23 @@ func Drill(o Outcome, id string, out Output) Result {
 	// Only the evidence may have placeholders, and then a screen has no room for the advice.
 	r.OutputWithheld = r.OutputWithheld && (out != Screen || strings.Contains(fmt.Sprint(result), "[withheld-"))
 	add(evidenceOf(r, out))
+	return result
+}
+
+// withoutReport returns the result of a drill that broke, or is missing.
+func withoutReport(o Outcome, id string) Result {
+	result := Result{
+		ID: id, Verdict: o.verdict(), Tone: harness.Inconclusive.String(), Title: o.verdictName(),
+		Sections: []Section{{Verbatim: []Fact{{"error", o.Err.Error()}}}},
+	}
+	if o.Missing {
+		result.Sentence = "This drill has no report, so this result says nothing about the procedure."
+		return result
+	}
+	result.Sentence = "firedrill broke before it could evaluate the drill, so this result says nothing about the procedure."
+	if o.Runtime != "" {
+		result.Setting = fmt.Sprintf("on %s, seed %d", o.Runtime, o.Seed)
+	}
 	return result
 }
 

@@ -21,11 +21,15 @@ type Outcome struct {
 	Took       time.Duration
 	Report     reports.Report
 	Err        error
+	Missing    bool
 	Comparison *reports.Comparison
 }
 
 // Broke stands for the verdict of a drill that an error of firedrill ended. Such a drill has neither passed nor failed.
 const Broke = "broke"
+
+// Missing stands for the verdict of a planned drill whose report was not found.
+const Missing = "missing"
 
 // The words that stand for the verdict of a disaster or a variation that was not drilled.
 const (
@@ -34,7 +38,10 @@ const (
 )
 
 func (o Outcome) verdict() string {
-	if o.Err != nil {
+	switch {
+	case o.Missing:
+		return Missing
+	case o.Err != nil:
 		return Broke
 	}
 	return o.Report.Verdict.Word()
@@ -148,7 +155,7 @@ func plannedCount(drills []Outcome) int {
 // countsOf counts the drills by verdict.
 func countsOf(drills []Outcome) string {
 	var parts []string
-	for _, word := range []string{harness.Held.Word(), harness.Violated.Word(), harness.Inconclusive.Word(), Broke} {
+	for _, word := range []string{harness.Held.Word(), harness.Violated.Word(), harness.Inconclusive.Word(), Broke, Missing} {
 		if n := lists.Count(drills, func(o Outcome) bool { return o.verdict() == word }); n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, word))
 		}

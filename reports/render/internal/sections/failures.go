@@ -27,7 +27,7 @@ func failuresOf(drills []Outcome) (s Section) {
 	titles := Titles(drills)
 
 	var failures []failure
-	for _, verdict := range []string{harness.Inconclusive.Word(), Broke, harness.Violated.Word()} {
+	for _, verdict := range []string{Missing, harness.Inconclusive.Word(), Broke, harness.Violated.Word()} {
 		for i, o := range drills {
 			if o.verdict() != verdict {
 				continue

@@ -59,11 +59,12 @@ func notVaried(r reports.Report) string {
 	return text + "; try " + words.And(flags)
 }
 
+func isOfPlan(r reports.Report) bool { return r.Batch != nil && r.Batch.Plan != "" }
+
 // acceptsTwice reports whether the drill's command is known to work with --twice. For a plan, that depends on its other drills.
 func acceptsTwice(r reports.Report) bool {
-	isOfPlan := r.Batch != nil && r.Batch.Plan != ""
 	hasShrunk := len(r.MembersAfter) > 0 && len(r.MembersAfter) < len(r.MembersBefore)
-	return !isOfPlan && !hasShrunk && finding(r, "dead-stay-out") == nil
+	return !isOfPlan(r) && !hasShrunk && finding(r, "dead-stay-out") == nil
 }
 
 // losesEveryHost reports whether the user chose victims that leave no survivor.
