@@ -33,7 +33,7 @@ func assumedEtcdVersion(ev *harness.Evidence) string {
 	if !ev.RanOtherEtcd() {
 		return ""
 	}
-	return fmt.Sprintf("etcd %s, but your nodes run %s (pass --etcd-version nodes)", ev.EtcdVersion, ev.NodesEtcdVersion)
+	return versionMismatchOf(ev).assumption()
 }
 
 // replacedHosts returns the system containers that the drill started before the recovery, in the place of destroyed ones.

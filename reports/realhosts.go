@@ -1,7 +1,6 @@
 package reports
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -104,8 +103,7 @@ func (r Report) userText() string {
 		lines = append(lines, c.Command, c.Output)
 	}
 
-	output := cmp.Or(r.Procedure.LastOutput, olderLastOutput(r.Procedure))
-	return strings.Join(append(lines, output), "\n")
+	return strings.Join(append(lines, r.Procedure.LastOutput), "\n")
 }
 
 // PlanPart describes how a drill in system containers interprets the cluster, one host or the runbook. Facts are in display

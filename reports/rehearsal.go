@@ -31,7 +31,7 @@ type Rehearsal struct {
 	Members     int             `json:"members"`                // of the temporary cluster
 	Verdict     harness.Verdict `json:"verdict"`
 
-	Limits     *RehearsalLimits `json:"limits,omitempty"`      // absent in reports from older versions
+	Limits     *RehearsalLimits `json:"limits,omitempty"`      // nil: none are known
 	PlanInputs *PlanInputs      `json:"plan_inputs,omitempty"` // nil: it belongs to no plan
 
 	Source   RehearsedSource `json:"source"`

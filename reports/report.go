@@ -124,8 +124,8 @@ type Report struct {
 	Picture   string   `json:"picture,omitempty"`   // the HTML diagram of the non-linearizable operations
 	Rerun     string   `json:"rerun,omitempty"`     // the command that runs this drill again
 
-	Inputs *harness.Inputs `json:"inputs,omitempty"` // absent in reports from older versions
-	RTO    int64           `json:"rto_ms,omitempty"` // absent: none was evaluated, or the report is from an older version
+	Inputs *harness.Inputs `json:"inputs,omitempty"` // nil: none are known
+	RTO    int64           `json:"rto_ms,omitempty"` // absent: none was evaluated
 
 	Batch *harness.Batch `json:"batch,omitempty"` // which of several drills it is; nil: the only one, or the report is from an older version
 
@@ -249,7 +249,7 @@ type Procedure struct {
 	Outcome string `json:"outcome"` // completed, refused, failed, or none if it never began
 	Detail  string `json:"detail,omitempty"`
 	Within  int64  `json:"within_ms,omitempty"` // its deadline
-	// LastOutput is the output that Detail quotes. Absent in reports of older versions.
+	// LastOutput is the output that Detail quotes.
 	LastOutput string `json:"last_output,omitempty"`
 }
 
@@ -272,7 +272,7 @@ type Step struct {
 	// code then means nothing. Only game days have these two.
 	Command string `json:"command,omitempty"`
 	Error   string `json:"error,omitempty"`
-	// ExitUnknown: it began, and its end was never reported. Absent in reports from older versions.
+	// ExitUnknown: it began, and its end was never reported.
 	ExitUnknown bool `json:"exit_unknown,omitempty"`
 	// Indirect: nobody typed it, but a script or another typed command ran it.
 	Indirect bool `json:"indirect,omitempty"`
@@ -383,6 +383,7 @@ func New(ev *harness.Evidence, findings []harness.Finding, loss *harness.Loss, t
 	if loss != nil {
 		r.Loss = &Loss{AckedWrites: loss.AckedWrites, LostWrites: loss.LostWrites, LostSpan: wholeMS(loss.LostSpan), BackTo: wholeMS(loss.BackTo), Cut: loss.Cut, Bound: wholeMS(loss.Bound)}
 	}
+	r.upgrade()
 	return r
 }
 
@@ -415,6 +416,7 @@ func procedureOf(p harness.ProcedureRecord) Procedure {
 	case p.Completed:
 		out.Outcome = "completed"
 	}
+	out.upgrade() // other parts of the report are derived from it
 	return out
 }
 

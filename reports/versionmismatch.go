@@ -18,6 +18,11 @@ func (m VersionMismatch) String() string {
 	return fmt.Sprintf("the drill ran etcd %s, but your nodes run %s", m.Drill, m.Nodes)
 }
 
+// assumption returns the mismatch as an entry of Report.Assumed.
+func (m VersionMismatch) assumption() string {
+	return fmt.Sprintf("etcd %s, but your nodes run %s (pass --etcd-version nodes)", m.Drill, m.Nodes)
+}
+
 func versionMismatchOf(ev *harness.Evidence) *VersionMismatch {
 	if !ev.RanOtherEtcd() {
 		return nil

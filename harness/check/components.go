@@ -3,7 +3,6 @@ package check
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -35,7 +34,7 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 
 	var stopped, exited []string
 	for _, name := range slices.Sorted(maps.Keys(ev.Components)) {
-		host := componentHost(ev, name)
+		host := ev.ComponentHosts[name]
 		hostLeftCluster := slices.Contains(ev.BornHosts, host) && !slices.Contains(ev.Hosts, host)
 		if runs[name] || hostLeftCluster {
 			continue
@@ -54,13 +53,4 @@ func (ComponentsRunning) Judge(ev *harness.Evidence) harness.Result {
 		return violated(nil, "the recovery left %s disabled", words.And(slices.Sorted(slices.Values(ev.Disabled))))
 	}
 	return conclude(nil, exited, "no component was left stopped")
-}
-
-// componentHost returns the host of a component in a system container, and "" for any other component.
-func componentHost(ev *harness.Evidence, name string) string {
-	if ev.ComponentHosts != nil {
-		return ev.ComponentHosts[name]
-	}
-	_, host, _ := strings.Cut(name, " on ") // evidence of older versions has the host only in the component's name
-	return host
 }

@@ -33,7 +33,10 @@ var componentCases = []judged{
 	{running, "a real one runs, although nobody waited for its start", all(components(map[string]bool{"kube-scheduler": false}), scheduler(true, true)), harness.Held},
 	{running, "a real one was started again, and has exited", all(startedAgain, scheduler(true, true), scheduler(false, false)), harness.Inconclusive},
 	{running, "a static Pod is missing on one host", components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m2": false}), harness.Violated},
-	{running, "its host has left the cluster", all(hadM9, components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m9": false})), harness.Held},
+	{running, "its host has left the cluster", all(hadM9, components(map[string]bool{"kube-scheduler on m1": true, "kube-scheduler on m9": false}),
+		func(ev *harness.Evidence, _ *book) {
+			ev.ComponentHosts = map[string]string{"kube-scheduler on m1": "m1", "kube-scheduler on m9": "m9"}
+		}), harness.Held},
 	{running, "its host never had a member", components(map[string]bool{"shop on web-1": false}), harness.Violated},
 	{running, "left disabled", func(ev *harness.Evidence, _ *book) { ev.Disabled = []string{"shop on web-1"} }, harness.Violated},
 	{running, "its host has left the cluster, whatever its name says", all(hadM9, components(map[string]bool{"m9's scheduler": false}),

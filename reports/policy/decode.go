@@ -54,12 +54,7 @@ func Decode(text []byte) (Result, error) {
 			return Result{}, fmt.Errorf("read a sweep: run %d: %w", i+1, err)
 		}
 	}
-	r.Lines = r.lines() // recomputed from the runs, because tables need consistent lines
-
-	// Older versions did not store the recovery time.
-	for i, s := range r.Summaries {
-		r.Summaries[i].RecoveryTime = recoveryTimes(ofPoint(r.Runs, s.Point))
-	}
+	r.upgrade()
 	return r, nil
 }
 

@@ -25,12 +25,6 @@ const resolutionMS = 1
 
 const gib = 1 << 30
 
-// Refitted returns the result with the lines that its runs support. Older versions stored every line, however badly it fitted.
-func (r Result) Refitted() Result {
-	r.fit()
-	return r
-}
-
 // fit computes a linear fit of each phase's duration against the database size, for each procedure, cluster size and value
 // size.
 func (r *Result) fit() {

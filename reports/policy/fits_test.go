@@ -38,8 +38,7 @@ func TestLinesOfOlderVersionsAreFittedAgain(t *testing.T) {
 	g := NewWithT(t)
 	opened, err := policy.Decode(encoded(t, stored))
 	g.Expect(err).NotTo(HaveOccurred())
-	g.Expect(opened.Fits).To(Equal(stored.Fits), "a stored result opens whole")
-	g.Expect(opened.Refitted()).To(And(
+	g.Expect(opened).To(And(
 		HaveField("Fits", HaveEach(HaveField("Phase", Not(Equal(policy.Upload))))), HaveField("Unfitted", HaveEach(ContainSubstring("uploaded"))),
 	))
 }

@@ -37,7 +37,7 @@ type Drill struct {
 
 // Of returns the identity of the drill of a report.
 func Of(r reports.Report) Drill {
-	inputs := inputsOf(r)
+	inputs := *cmp.Or(r.Inputs, &harness.Inputs{})
 	d := Drill{
 		Scenario: r.Scenario, SecondTime: r.Occurrence == harness.SecondTime, GameDay: r.GameDay != nil,
 		Kubernetes: r.Kubernetes != nil || inputs.Kubernetes, Runbook: runbookOf(r, inputs), Skipped: strings.Join(r.Skipped, "; "),
@@ -68,17 +68,6 @@ func (d Drill) Repeats(earlier Drill) bool {
 	earlier.Members = cmp.Or(earlier.Members, d.Members)
 	earlier.Etcd = cmp.Or(earlier.Etcd, d.Etcd)
 	return d == earlier
-}
-
-func inputsOf(r reports.Report) harness.Inputs {
-	if r.Inputs == nil {
-		return parseInputs(r.Rerun)
-	}
-	inputs := *r.Inputs
-	if inputs.Runbook == "" { // a Go caller may name it only in the command
-		inputs.Runbook = parseInputs(r.Rerun).Runbook
-	}
-	return inputs
 }
 
 func runbookOf(r reports.Report, inputs harness.Inputs) string {

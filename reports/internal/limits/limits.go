@@ -1,8 +1,8 @@
 package limits
 
 import (
+	"cmp"
 	"slices"
-	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -18,17 +18,9 @@ const (
 // isRaised reports whether an upper limit was raised or removed. Zero means no limit.
 func isRaised[T ~int64](before, after T) bool { return before > 0 && (after == 0 || after > before) }
 
-// RTO returns a drill's RTO, or 0 if it had none.
-func RTO(r reports.Report) time.Duration {
-	if r.RTO == 0 {
-		return parseRTO(r)
-	}
-	return time.Duration(r.RTO) * time.Millisecond
-}
-
 // RelaxesDrill reports whether a later drill had an easier limit for a check that did not pass.
 func RelaxesDrill(earlier, later reports.Report, failed harness.Finding) bool {
-	if failed.Check == outageCheck && isRaised(RTO(earlier), RTO(later)) {
+	if failed.Check == outageCheck && isRaised(earlier.RTO, later.RTO) {
 		return true
 	}
 	// Any check can fail if the deadline cuts the procedure short.
@@ -95,8 +87,5 @@ func RelaxesRehearsal(earlier, later reports.Rehearsal, failed harness.Finding) 
 }
 
 func rehearsalLimits(r reports.Rehearsal) reports.RehearsalLimits {
-	if r.Limits == nil {
-		return parseRehearsalLimits(r.Findings)
-	}
-	return *r.Limits
+	return *cmp.Or(r.Limits, &reports.RehearsalLimits{})
 }

@@ -98,7 +98,8 @@ func External(m harness.MachineRecord, from, to time.Duration) Delay {
 
 func isOfDisk(p harness.BusyPeriod) bool { return p.Disk }
 
-// busyPeriods returns the recorded periods and the stalls, in order. Some older versions recorded only the stalls.
+// busyPeriods returns the recorded periods and the stalls, in order. A record can have a stall without its period, because
+// it keeps only the latest periods.
 func busyPeriods(m harness.MachineRecord) []harness.BusyPeriod {
 	periods := slices.Clone(m.BusyPeriods)
 	for _, s := range m.Stalls {

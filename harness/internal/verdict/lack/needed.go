@@ -56,7 +56,8 @@ func mayBeNeeded(s harness.Sighting, script string) bool {
 	return used || slices.ContainsFunc(typed, func(c shellscan.Call) bool { return c.Program != program || !isHarmless(c) })
 }
 
-// watchedClients are the programs for which older releases recorded an unreachable address without the program's name.
+// watchedClients are the programs that may have met an unreachable address whose sighting names no program, such as one that
+// was read from an output.
 var watchedClients = []string{"curl", "wget", "scp", "sftp", "rsync", "ssh"}
 
 // programOf returns the program that the missing dependency prevented from working, or "" if no relevant program was affected.

@@ -29,6 +29,9 @@ func Upgrade(ev *harness.Evidence) {
 	if ev.Down == nil {
 		ev.Down = olderDown(ev)
 	}
+	if ev.ComponentHosts == nil {
+		ev.ComponentHosts = olderComponentHosts(ev.Components)
+	}
 	if ev.SchemaMinor == 0 {
 		upgradeSentences(ev)
 	}
@@ -142,6 +145,19 @@ func olderKind(s harness.StepRecord) harness.StepKind {
 		return harness.StepOperation
 	}
 	return harness.StepCommand
+}
+
+// olderComponentHosts reads the hosts from names such as "kube-scheduler on m1".
+func olderComponentHosts(components map[string]bool) (hosts map[string]string) {
+	for name := range components {
+		if _, host, ok := strings.Cut(name, " on "); ok {
+			if hosts == nil {
+				hosts = map[string]string{}
+			}
+			hosts[name] = host
+		}
+	}
+	return hosts
 }
 
 func olderDown(ev *harness.Evidence) (down []harness.DownMember) {

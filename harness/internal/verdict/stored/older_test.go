@@ -95,3 +95,11 @@ func TestOnlyOlderEvidenceIsReadFromItsSentences(t *testing.T) {
 		}
 	}
 }
+
+func TestOlderComponentsGetTheirHosts(t *testing.T) {
+	ev := &harness.Evidence{Components: map[string]bool{"kube-scheduler on m9": false, "kube-apiserver": true}}
+	Upgrade(ev)
+	if got := ev.ComponentHosts; len(got) != 1 || got["kube-scheduler on m9"] != "m9" {
+		t.Errorf("got the hosts %v, want only m9 for the scheduler", got)
+	}
+}

@@ -13,7 +13,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/internal/identity"
-	"github.com/etcd-firedrill/firedrill/reports/internal/limits"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -193,9 +192,6 @@ func drillExercise(r reports.Report, written string) exercise {
 	for _, assumed := range r.Assumed {
 		e.Notes = append(e.Notes, "assumed: "+assumed)
 	}
-	if m := r.VersionMismatch; m != nil && len(r.Assumed) == 0 { // in a report of an older version
-		e.Notes = append(e.Notes, m.String())
-	}
 	for _, why := range r.Unfit {
 		e.Notes = append(e.Notes, "timing is unreliable: "+why)
 	}
@@ -246,7 +242,7 @@ const outageCheck = "outage-within-limit"
 // timeWanted returns the limit of a drill's outage, and its result.
 func timeWanted(r reports.Report) string {
 	if f := finding(r, outageCheck); f != nil {
-		limit := policy.Duration(limits.RTO(r)).Words()
+		limit := objectiveWords(r.RTO)
 		result := [...]string{harness.Held: "met", harness.Violated: "missed", harness.Inconclusive: "not evaluated"}[f.Verdict]
 		return "at most " + limit + " without service: " + result
 	}

@@ -74,8 +74,7 @@ func crewOf(r reports.Report) []person {
 // wentWrong reports whether a command ended with an error, or was not carried out. An ssh session that is still open at
 // the end has not failed.
 func wentWrong(s reports.Step) bool {
-	unfinished := s.ExitUnknown || strings.HasPrefix(s.Error, "its exit code is unknown") // older reports have only the text
-	unfinishedLook := s.Looks && unfinished
+	unfinishedLook := s.Looks && s.ExitUnknown
 	return s.ExitCode != 0 || (s.Error != "" && !unfinishedLook)
 }
 

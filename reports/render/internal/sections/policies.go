@@ -25,11 +25,10 @@ func Policies(r policy.Result, c policy.Comparison) Result {
 
 // alternatives shows the sweep's policy beside similar ones.
 func alternatives(r policy.Result) Section {
-	similar, err := r.Compare(policy.Choices{}) // older versions stored r.Alternatives without some figures
-	t := policyTable(r, similar.Policies)
+	t := policyTable(r, r.Alternatives)
 	t.Title = "Other policies"
 	t.Note = "firedrill report policies compares other intervals, retentions and link speeds."
-	if err != nil {
+	if len(r.Alternatives) == 0 {
 		t.Note = "No alternatives can be computed, because no backup was restored."
 	}
 	return t

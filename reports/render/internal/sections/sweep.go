@@ -87,7 +87,6 @@ func measurements(r policy.Result, groups []group) Section {
 
 func fittedLines(r policy.Result, groups []group, out Output) Section {
 	s := Section{Title: "Time by database size", Tag: computedTag, Class: "computed small-pictures"}
-	r = r.Refitted()
 	s.Warnings = lists.Map(r.Unfitted, func(why string) Fact { return Fact{"no fit", why} })
 	if len(r.Fits) == 0 {
 		return s

@@ -183,10 +183,7 @@ func hasOwnData(run *results.Run) bool {
 	if run.Sweep != nil {
 		return run.Sweep.OwnData != nil
 	}
-	if inputs := run.Drill.Inputs; inputs != nil {
-		return inputs.OwnSnapshot
-	}
-	return strings.Contains(run.Drill.Rerun, " --preload-from ") // older reports have it only there
+	return run.Drill.Inputs != nil && run.Drill.Inputs.OwnSnapshot
 }
 
 func dataOf(run *results.Run) string {
