@@ -1,6 +1,7 @@
 package render_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"regexp"
@@ -40,10 +41,23 @@ func memberLost(victim string, verdict harness.Verdict) reports.Report {
 	return r
 }
 
+// reopened returns a result as it is read from a file, so with the facts that older versions stated only in text.
+func reopened[T any](t *testing.T, stored T) (opened T) {
+	t.Helper()
+	text, err := json.Marshal(stored)
+	if err == nil {
+		err = json.Unmarshal(text, &opened)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return opened
+}
+
 func recordOfDrills(t *testing.T, drills ...reports.Report) string {
 	t.Helper()
 	var page strings.Builder
-	documents := lists.Map(drills, func(r reports.Report) document.Document { return document.Document{Drill: &r} })
+	documents := lists.Map(drills, func(r reports.Report) document.Document { return document.Document{Drill: new(reopened(t, r))} })
 	if err := render.RecordHTML(&page, render.Record{Exercises: documents}); err != nil {
 		t.Fatal(err)
 	}
@@ -187,6 +201,7 @@ func TestHostNamesLeaveTheUsersTextAlone(t *testing.T) {
 	r := memberLost("m1", harness.Violated)
 	r.Steps = []reports.Step{{By: "replace.sh", Name: "ssh m2 systemctl stop etcd"}}
 	r.Procedure.Detail = "line 3 (ssh m2 system…) on m1 exited; its last output was: no host m2 here\netcd on m2: not running"
+	r = reopened(t, r)
 	for text, want := range map[string]string{
 		r.Procedure.Detail:                 "line 3 (ssh m2 system…) on db-1 exited; its last output was: no host m2 here\netcd on db-2: not running",
 		"m1 lacks m1.db, m1:2379 and /m1.": "db-1 lacks m1.db, m1:2379 and /m1.",
@@ -261,7 +276,7 @@ func TestARelaxedLimitClosesNoRehearsalOfAnOlderVersion(t *testing.T) {
 	} {
 		rehearsal := func(verdict harness.Verdict, detail string) document.Document {
 			finding := harness.Finding{Check: c.check, Kind: harness.Promise, Verdict: verdict, Detail: detail}
-			return document.Document{Rehearsal: &reports.Rehearsal{Started: time.Now(), Verdict: verdict, Findings: []harness.Finding{finding}}}
+			return document.Document{Rehearsal: reopened(t, &reports.Rehearsal{Started: time.Now(), Verdict: verdict, Findings: []harness.Finding{finding}})}
 		}
 		wantClosed(t, c.failed+", then "+c.held, c.closes, rehearsal(harness.Violated, c.failed), rehearsal(harness.Held, c.held))
 	}

@@ -27,7 +27,7 @@ func TestKubernetesOfSeveralDrillsIsCompared(t *testing.T) {
 		if seed == 4 {
 			r.Rerun += " --runbook stop-controllers-first.sh"
 		}
-		drills = append(drills, one(r)...)
+		drills = append(drills, one(reopened(t, r))...)
 	}
 	golden(t, "kubernetes-several.txt", render.Style{}.Table(drills), 0)
 	text := render.Markdown(drills)
