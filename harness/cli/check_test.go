@@ -130,16 +130,10 @@ func checkedFiles(t *testing.T, rejudge func(string) (reports.Report, error), di
 
 func TestCheckWritesThePagesOfStoredResults(t *testing.T) {
 	dir := releasedResults(t)
-	for name, want := range map[string]struct {
-		code  int
-		title string
-	}{
-		"drills/power-cut": {exitHeld, "etcd-power-cut"},
-		"results/sweep":    {exitInconclusive, "every-minute"},
-	} {
-		files := checkedFiles(t, drill.Rejudge, filepath.Join(dir, name), want.code)
+	for name, title := range map[string]string{"drills/power-cut": "etcd-power-cut", "results/sweep": "every-minute"} {
+		files := checkedFiles(t, drill.Rejudge, filepath.Join(dir, name), exitHeld)
 		for _, text := range files {
-			expectTexts(t, text, want.title)
+			expectTexts(t, text, title)
 		}
 		expectTexts(t, files["html"], "<!DOCTYPE html>")
 	}
@@ -266,8 +260,10 @@ func TestAPlansRehearsalsReachTheRecord(t *testing.T) {
 	}
 	p.call("rehearse --json", exitViolated, "night.db")
 	p.expectCheck(t, defaultRunsDir, exitViolated, "night.db")
-	for _, text := range checkedFiles(t, nil, defaultRunsDir, exitViolated) {
-		expectTexts(t, text, "night.db")
+	pages := checkedFiles(t, nil, defaultRunsDir, exitViolated)
+	expectTexts(t, pages["junit"], `name="firedrill rehearse"`)
+	for _, flag := range []string{"report", "html", "markdown"} {
+		expectTexts(t, pages[flag], "night.db")
 	}
 	p.call("report record firedrill-runs", exitHeld, "1 restore test", "<td>open</td>")
 

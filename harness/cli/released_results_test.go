@@ -18,6 +18,7 @@ import (
 	sweeps "github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/recovery"
 	"github.com/etcd-firedrill/firedrill/reports/document"
+	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -102,7 +103,15 @@ func TestReleasedRehearsalsAndSweepsAreReadWhole(t *testing.T) {
 func expectSweepKept(t *testing.T, dir string) {
 	t.Helper()
 	file := filepath.Join(dir, sweeps.ResultFile)
-	expectKept(t, file, readDocument(t, file).Sweep, everyText)
+	var stored policy.Result
+	if err := json.Unmarshal(readStored(t, file), &stored); err != nil {
+		t.Fatal(err)
+	}
+	reworded := stored.Unfitted // fits and alternatives are computed again
+	for _, a := range stored.Alternatives {
+		reworded = append(reworded, a.Detail)
+	}
+	expectKept(t, file, readDocument(t, file).Sweep, func(text string) bool { return !slices.Contains(reworded, text) })
 	assembled, err := sweeps.Read(dir)
 	if err != nil {
 		t.Fatal(err)
