@@ -51,5 +51,5 @@ func secondTime(have map[reportKey]reports.Report, drill int) []render.Outcome {
 		return nil
 	}
 	missing := reports.Report{Batch: first.Batch, Occurrence: harness.SecondTime}
-	return []render.Outcome{{Scenario: first.Scenario, Runtime: first.Runtime, Seed: first.Seed, Err: errNoReport, Report: missing}}
+	return []render.Outcome{{Scenario: first.Scenario, Runtime: first.Runtime, Seed: first.Seed, Err: errNotGiven, Missing: true, Report: missing}}
 }

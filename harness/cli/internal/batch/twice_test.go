@@ -51,7 +51,9 @@ func verdictsOf(outcomes []render.Outcome) string {
 	var all []string
 	for _, o := range outcomes {
 		verdict := o.Report.Verdict.String()
-		if o.Err != nil {
+		if o.Missing {
+			verdict = "missing"
+		} else if o.Err != nil {
 			verdict = "broke"
 		}
 		all = append(all, o.Scenario+" "+string(o.Report.Occurrence)+" "+verdict)
@@ -75,11 +77,11 @@ func TestAMergeMissesEitherTime(t *testing.T) {
 	stored := Reports(ranTwice(t))
 	slices.Reverse(stored)
 	outcomes, err := merged(stored)
-	if got := verdictsOf(outcomes); err != nil || got != verdictsOfTwice {
-		t.Errorf("got %s, %v; want %s", got, err, verdictsOfTwice)
+	if got, want := verdictsOf(outcomes), strings.Replace(verdictsOfTwice, "broke", "missing", 1); err != nil || got != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
 	outcomes, err = merged(stored[:len(stored)-1])
-	if got, want := verdictsOf(outcomes), "sound  broke, sound second held, once"; err != nil || !strings.HasPrefix(got, want) {
+	if got, want := verdictsOf(outcomes), "sound  missing, sound second held, once"; err != nil || !strings.HasPrefix(got, want) {
 		t.Errorf("without a first report: got %s, %v; want it to begin with %s", got, err, want)
 	}
 }
