@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/batch"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
@@ -53,9 +54,10 @@ func (a *app) checkCommand() *cobra.Command {
 			return a.checkDrill(args[0], out)
 		},
 	}
+	addDrillFiles(c.Flags(), &out)
+	c.Flags().VisitAll(config.MarkTypedOnly) // FIREDRILL_JUNIT names the file of the command that ran the drills, which must stay
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
-	addDrillFiles(c.Flags(), &out)
 	return c
 }
 

@@ -155,6 +155,17 @@ func TestCheckWritesThePageOfACommandOrOfOneOfItsDrills(t *testing.T) {
 	s.execute(t.Context(), "run", "held", "--out", out)
 }
 
+func TestCheckLeavesTheFilesThatVariablesName(t *testing.T) {
+	s := storingApp(t)
+	out := t.TempDir()
+	junit := filepath.Join(t.TempDir(), "junit.xml")
+	t.Setenv("FIREDRILL_JUNIT", junit)
+	s.execute(t.Context(), "run", "violated", "held", "--out", out)
+
+	s.expectCheck(t, filepath.Join(out, "20000101-000000-1"), exitHeld, "PASSED held")
+	expectTexts(t, fileText(t, junit), `tests="2" failures="1"`)
+}
+
 func TestCheckReplacesNoOtherFile(t *testing.T) {
 	dir := filepath.Join(releasedResults(t), "drills", "power-cut")
 	notes := filepath.Join(t.TempDir(), "notes.html")
