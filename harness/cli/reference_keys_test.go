@@ -35,7 +35,7 @@ var keyMeanings = map[string]string{
 	"runbook":      "recover with this file: a program, an Ansible playbook or a Markdown runbook",
 	"twice":        "if a drill without a complication passes, run it a second time on the recovered hosts",
 	"victim": "inject the fault on these hosts, such as `m1` or `all-but-m2`. `each` adds one drill per choice; the first gets the complications. " +
-		"`{victim}` and `{survivor}` in runbook keys expand to host names (default: set by the disaster)",
+		"`{victim}` and `{survivor}` expand to host names (default: set by the disaster)",
 	"backups":  "the [location](../08-your-backups.md#rehearse-a-backup) of your real backups. Only `rehearse` reads them.",
 	"rpo":      "the recovery point objective: the longest time span of writes that may be lost. `policy` checks it, and `rehearse` fails an older backup.",
 	"policy":   "[flags of `policy`](flags.md#firedrill-policy): " + keysOfSection(option.PolicySection),
