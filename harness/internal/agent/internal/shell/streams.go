@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -79,8 +78,6 @@ func connectOutput(cmd *exec.Cmd, stdout, stderr io.Writer, dropLater bool) (flu
 type outlet struct {
 	to            io.Writer
 	ours, theirs  *os.File
-	holds         int // capacity of the pipe in bytes
-	ended         atomic.Bool
 	done, flushed chan struct{} // closed when pump and end return
 }
 
@@ -90,9 +87,6 @@ func newOutlet(to io.Writer, dropLater bool) (*outlet, error) {
 		return nil, err
 	}
 	o := &outlet{to: to, ours: ours, theirs: theirs, done: make(chan struct{}), flushed: make(chan struct{})}
-	if o.holds, err = pipeSize(ours); err != nil {
-		return nil, errors.Join(err, ours.Close(), theirs.Close())
-	}
 	go func() {
 		defer ours.Close()
 		o.pump()
@@ -105,46 +99,51 @@ func newOutlet(to io.Writer, dropLater bool) (*outlet, error) {
 	return o, nil
 }
 
-func pipeSize(pipe *os.File) (bytes int, err error) {
+// measure returns how many bytes a pipe has now, and how many it can hold.
+func measure(pipe *os.File) (unread, capacity int, err error) {
 	raw, err := pipe.SyscallConn()
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	var refused error
-	err = raw.Control(func(fd uintptr) { bytes, refused = unix.FcntlInt(fd, unix.F_GETPIPE_SZ, 0) })
-	return bytes, errors.Join(err, refused)
+	var noCount, noCapacity error
+	err = raw.Control(func(fd uintptr) {
+		unread, noCount = unix.IoctlGetInt(int(fd), unix.TIOCINQ) // FIONREAD in pipe(7)
+		capacity, noCapacity = unix.FcntlInt(fd, unix.F_GETPIPE_SZ, 0)
+	})
+	return unread, capacity, errors.Join(err, noCount, noCapacity)
 }
 
-// pump copies until the pipe ends. A process that left the program's group may hold the pipe open. So after the program's
-// exit, pump reads at most the pipe's capacity, and waits at most child.OutputLinger.
+// pump copies until the pipe ends. What the pipe has at the program's exit is the rest of its output, and is copied without a
+// deadline. A process that left the program's group may hold the pipe open. So after that, pump reads at most the pipe's
+// capacity, and waits at most child.OutputLinger for each read.
 func (o *outlet) pump() {
 	defer close(o.done)
-	buf := make([]byte, 32<<10)
-	for left := o.holds; left > 0; {
-		ended := o.ended.Load()
-		if ended {
-			_ = o.ours.SetReadDeadline(time.Now().Add(child.OutputLinger))
-		}
-		n, err := o.ours.Read(buf)
-		if n > 0 {
-			if _, err := o.to.Write(buf[:n]); err != nil {
-				return
-			}
-		}
-		if err != nil {
-			return
-		}
-		if ended {
-			left -= n
-		}
+	to := struct{ io.Writer }{o.to} // a ReadFrom would keep a shared buffer while it waits
+	if _, err := io.Copy(to, o.ours); !errors.Is(err, os.ErrDeadlineExceeded) {
+		return
 	}
+	_ = o.ours.SetReadDeadline(time.Time{})
+	unread, capacity, err := measure(o.ours)
+	if err != nil {
+		return
+	}
+	if _, err := io.CopyN(to, o.ours, int64(unread)); err == nil {
+		_, _ = io.CopyN(to, lingering{o.ours}, int64(capacity))
+	}
+}
+
+// lingering is a pipe whose reads wait at most child.OutputLinger.
+type lingering struct{ pipe *os.File }
+
+func (l lingering) Read(p []byte) (int, error) {
+	_ = l.pipe.SetReadDeadline(time.Now().Add(child.OutputLinger))
+	return l.pipe.Read(p)
 }
 
 // end waits for the rest of the output of a program that has exited.
 func (o *outlet) end() {
 	_ = o.theirs.Close()
-	o.ended.Store(true)
-	_ = o.ours.SetReadDeadline(time.Now().Add(child.OutputLinger))
+	_ = o.ours.SetReadDeadline(time.Now()) // tells pump
 	<-o.done
 	close(o.flushed)
 }
