@@ -261,4 +261,6 @@ const (
 	EtcdUnobserved HostEventKind = "etcd-unobserved"
 	// ManifestUnimitated: a manifest has a part that the imitated kubelet ignores.
 	ManifestUnimitated HostEventKind = "manifest-unimitated"
+	// CommandUnsupported: the built-in command that Text names has refused a call which its original may accept.
+	CommandUnsupported HostEventKind = "command-unsupported"
 )

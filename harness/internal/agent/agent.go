@@ -101,6 +101,9 @@ func newAgent(opt ServeOptions) *Agent {
 		Parent: a.parent, SyncDisk: a.faultable.sync, KeepJob: (&jobs{agent: a}).keep,
 		SignalEtcd: func(ctx context.Context, sig syscall.Signal) error { return a.supervisor.Signal(ctx, sig) },
 		EtcdPID:    func() int { status, _ := a.history.Latest(); return status.State.PID },
+		Unsupported: func(command string) {
+			a.history.Record(nil, &harness.HostEvent{Kind: harness.CommandUnsupported, Text: command})
+		},
 	}
 	a.exec = a.shell.Exec
 	return a

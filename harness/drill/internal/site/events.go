@@ -62,7 +62,7 @@ func describeEvent(e harness.HostEvent) string {
 		harness.EtcdStarted: "etcd started", harness.EtcdExited: "etcd",
 		harness.ManifestBad: "the manifest cannot be run", harness.HostPowered: "host powered on", harness.HostUnpowered: "host powered off",
 		harness.HostDestroyed: "host and its disk destroyed", harness.AgentLost: "lost the connection to the host's agent",
-		harness.EtcdUnobserved: "unobserved etcd",
+		harness.EtcdUnobserved: "unobserved etcd", harness.CommandUnsupported: "unsupported call",
 	}[e.Kind]
 	switch {
 	case what == "":

@@ -38,7 +38,17 @@ func NewRunbook(ctx context.Context, p *recoverer.Procedure) recoverer.Hooks {
 	r := &runbook{recovery: New(p), procedure: p, site: p.Site, recorder: p.Recorder}
 	r.run = r.program
 	r.hide(ctx)
+	r.site.Hosts.Listeners = append(r.site.Hosts.Listeners, r.noteUnsupported)
 	return r.hooks()
+}
+
+// noteUnsupported records that a host's built-in command has refused a call. What the original would have done is unknown, so
+// that can explain any failure, and can hide a mistake.
+func (r *runbook) noteUnsupported(e harness.HostEvent) {
+	const reason = "the built-in %s of the drill's hosts does not support one of the runbook's calls; change that call, or use --cluster"
+	if e.Kind == harness.CommandUnsupported {
+		r.recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, e.Text), PreventsPass: true})
+	}
 }
 
 // Printer returns a writer for the output of a runbook on a host, or on the workstation if host is "". The timeline gets its

@@ -4,10 +4,14 @@ package shell
 
 import (
 	"bufio"
+	"bytes"
 	"context"
+	"crypto/sha1"
 	"crypto/sha256"
+	"crypto/sha512"
 	"errors"
 	"fmt"
+	"hash"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,12 +20,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/u-root/u-root/pkg/core"
-	"github.com/u-root/u-root/pkg/core/base64"
-	"github.com/u-root/u-root/pkg/core/chmod"
-	"github.com/u-root/u-root/pkg/core/mktemp"
-	"github.com/u-root/u-root/pkg/core/shasum"
-	"github.com/u-root/u-root/pkg/core/touch"
 	"golang.org/x/sys/unix"
 	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/interp"
@@ -30,7 +28,7 @@ import (
 )
 
 // command is one of our own commands, which run inside the agent. Its error is printed after its name. The exit status is 1,
-// or 2 for a usageError, or the value of an interp.ExitStatus.
+// or 2 for a usageError or an unsupportedError, or the value of an interp.ExitStatus.
 type command func(ctx context.Context, c call) error
 
 // call is one call of a command.
@@ -43,18 +41,13 @@ type call struct {
 	exec           func(ctx context.Context, args []string) error // runs another command
 }
 
-// path resolves an argument against the working directory.
+// path resolves an argument against the working directory. It does not clean it, because "", "f/" and "d/." have their own meanings.
 func (c call) path(name string) string {
-	if filepath.IsAbs(name) {
+	if name == "" || filepath.IsAbs(name) {
 		return name
 	}
-	return filepath.Join(c.dir, name)
+	return below(c.dir, name)
 }
-
-// usageError says that a command was called wrongly.
-type usageError string
-
-func (e usageError) Error() string { return string(e) }
 
 // commands lists the built-in commands. The other built-ins, kill, pidof, sh and sync, are methods of script.
 //
@@ -62,7 +55,7 @@ func (e usageError) Error() string { return string(e) }
 // successful. In u-root, cp, find, ls, mkdir, mv and rm exit with 0 after a failure; mv cannot cross file systems; cat reports
 // a closed pipe as an error; find and tar do not accept the arguments in documented procedures; and xargs outlives the script.
 var commands = map[string]command{
-	"base64":    fromURoot(base64.New),
+	"base64":    encodeBase64,
 	"cat":       concatenate,
 	"chmod":     changeMode,
 	"cmp":       compare,
@@ -72,14 +65,14 @@ var commands = map[string]command{
 	"gunzip":    unzipFiles,
 	"ls":        listFiles,
 	"mkdir":     makeDirs,
-	"mktemp":    fromURoot(mktemp.New),
+	"mktemp":    makeTemporary,
 	"mv":        moveFiles,
 	"rm":        removeFiles,
 	"sha256sum": checksum,
-	"shasum":    fromURoot(shasum.New),
+	"shasum":    checksumByAlgorithm,
 	"sleep":     sleep,
 	"tar":       tarFiles,
-	"touch":     fromURoot(touch.New),
+	"touch":     touchFiles,
 	"wget":      getURL,
 	"xargs":     runXargs,
 
@@ -88,35 +81,13 @@ var commands = map[string]command{
 	"firedrill-merge":  mergeIntoMember,
 }
 
-// fromURoot adapts a command of u-root.
-func fromURoot(newCommand func() core.Command) command {
-	return func(ctx context.Context, c call) error {
-		cmd := newCommand()
-		cmd.SetIO(c.stdin, c.stdout, c.stderr)
-		cmd.SetWorkingDir(c.dir)
-		cmd.SetLookupEnv(func(name string) (string, bool) {
-			v := c.env.Get(name)
-			return v.String(), v.IsSet()
-		})
-		return cmd.RunContext(ctx, c.args...)
-	}
-}
-
-// changeMode is u-root's chmod with the short form of --recursive.
-func changeMode(ctx context.Context, c call) error {
-	if len(c.args) > 0 && c.args[0] == "-R" {
-		c.args = append([]string{"--recursive"}, c.args[1:]...)
-	}
-	return fromURoot(chmod.New)(ctx, c)
-}
-
-// eachInput calls read with each file in the arguments. "-", or no argument, means standard input.
-func (c call) eachInput(ctx context.Context, read func(r io.Reader, name string) error) error {
-	if len(c.args) == 0 {
+// eachInput calls read with each of the files. "-", or no name, means standard input.
+func (c call) eachInput(ctx context.Context, names []string, read func(r io.Reader, name string) error) error {
+	if len(names) == 0 {
 		return read(c.stdin, "-")
 	}
 	var errs []error
-	for _, name := range c.args {
+	for _, name := range names {
 		if name == "-" {
 			errs = append(errs, read(c.stdin, name))
 			continue
@@ -132,7 +103,11 @@ func (c call) eachInput(ctx context.Context, read func(r io.Reader, name string)
 
 // concatenate is cat [FILE…].
 func concatenate(ctx context.Context, c call) error {
-	return c.eachInput(ctx, func(r io.Reader, _ string) error {
+	_, names, err := options(c.args, "", nil)
+	if err != nil {
+		return err
+	}
+	return c.eachInput(ctx, names, func(r io.Reader, _ string) error {
 		_, err := io.Copy(c.stdout, r)
 		return err
 	})
@@ -145,13 +120,16 @@ func sleep(ctx context.Context, c call) error {
 	}
 	var total time.Duration
 	for _, arg := range c.args {
-		text := arg
-		if !strings.ContainsAny(arg[max(0, len(arg)-1):], "smh") {
-			text += "s"
+		number, unit := arg, "s"
+		if strings.ContainsAny(arg[max(0, len(arg)-1):], "smh") {
+			number, unit = arg[:len(arg)-1], arg[len(arg)-1:]
 		}
-		d, err := time.ParseDuration(text)
-		if err != nil || d < 0 {
+		if _, err := strconv.ParseFloat(strings.TrimSuffix(number, "d"), 64); err != nil || strings.HasPrefix(arg, "-") {
 			return usageError(fmt.Sprintf("%q is not a time", arg))
+		}
+		d, err := time.ParseDuration(number + unit)
+		if err != nil {
+			return unsupportedError("the time " + arg)
 		}
 		total += d
 	}
@@ -165,11 +143,11 @@ func sleep(ctx context.Context, c call) error {
 
 // syncDisk implements sync. It flushes only the host's file system, not every file system of the underlying machine.
 func (s *script) syncDisk(_ context.Context, c call) error {
+	if len(c.args) > 0 {
+		return unsupportedError("arguments")
+	}
 	if err := s.shell.SyncDisk(); err != nil {
 		return err
-	}
-	if len(c.args) > 0 {
-		return usageError("it takes no arguments")
 	}
 	root, err := os.Open("/")
 	if err != nil {
@@ -181,15 +159,15 @@ func (s *script) syncDisk(_ context.Context, c call) error {
 
 // compare implements cmp [-s] FILE FILE. The exit status is 0 if the files are equal, 1 if they differ, and 2 on error.
 func compare(ctx context.Context, c call) error {
-	silent := len(c.args) > 0 && c.args[0] == "-s"
-	if silent {
-		c.args = c.args[1:]
+	set, names, err := options(c.args, "s", nil)
+	if err != nil {
+		return err
 	}
-	if len(c.args) != 2 {
-		return usageError("cmp [-s] FILE FILE")
+	if len(names) != 2 || slices.Contains(names, "-") {
+		return unsupportedError("other calls than: cmp [-s] FILE FILE")
 	}
 	var files [2]*os.File
-	for i, name := range c.args {
+	for i, name := range names {
 		file, err := os.Open(c.path(name))
 		if err != nil {
 			return usageError(err.Error())
@@ -212,41 +190,57 @@ func compare(ctx context.Context, c call) error {
 		case a == b && endA == endB:
 			continue
 		}
-		if !silent {
-			fmt.Fprintf(c.stdout, "%s %s differ: byte %d\n", c.args[0], c.args[1], at)
+		if !set.has('s') {
+			fmt.Fprintf(c.stdout, "%s %s differ: byte %d\n", names[0], names[1], at)
 		}
 		return interp.ExitStatus(1)
 	}
 }
 
-// checksum is sha256sum without options.
+// checksum is sha256sum [FILE…].
 func checksum(ctx context.Context, c call) error {
-	for _, name := range c.args {
-		if strings.HasPrefix(name, "-") {
-			return usageError("there is no option " + name)
-		}
+	_, names, err := options(c.args, "", nil)
+	if err != nil {
+		return err
 	}
-	return c.eachInput(ctx, func(r io.Reader, name string) error {
-		hash := sha256.New()
-		if _, err := io.Copy(hash, r); err != nil {
+	return c.printSums(ctx, names, sha256.New)
+}
+
+// checksumByAlgorithm is shasum [-a 1|256|512] [FILE…].
+func checksumByAlgorithm(ctx context.Context, c call) error {
+	set, names, err := options(c.args, "a:", map[string]rune{"--algorithm": 'a'})
+	if err != nil {
+		return err
+	}
+	newHash, ok := map[string]func() hash.Hash{"": sha1.New, "1": sha1.New, "256": sha256.New, "512": sha512.New}[set['a']]
+	if !ok {
+		return unsupportedError("the algorithm " + set['a'])
+	}
+	return c.printSums(ctx, names, newHash)
+}
+
+func (c call) printSums(ctx context.Context, names []string, newHash func() hash.Hash) error {
+	return c.eachInput(ctx, names, func(r io.Reader, name string) error {
+		sum := newHash()
+		if _, err := io.Copy(sum, r); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintf(c.stdout, "%x  %s\n", hash.Sum(nil), name)
+		_, err := fmt.Fprintf(c.stdout, "%x  %s\n", sum.Sum(nil), name)
 		return err
 	})
 }
 
-// runXargs implements xargs [-0] [-r] [-n N] COMMAND [ARG]…. Input is split at white space, or at NUL bytes with -0. Empty
-// input runs nothing, even without -r.
+// runXargs implements xargs [-0] [-r] [-n N] COMMAND [ARG]…. Input is split at white space, or at NUL bytes with -0.
 func runXargs(ctx context.Context, c call) error {
 	maxArgs := 5000
-	zero := false
+	var zero, needsInput bool
 	args := c.args
 	for len(args) > 0 && strings.HasPrefix(args[0], "-") {
 		switch {
 		case args[0] == "-0":
 			zero = true
 		case args[0] == "-r":
+			needsInput = true
 		case args[0] == "-n" && len(args) > 1:
 			n, err := strconv.Atoi(args[1])
 			if err != nil || n < 1 {
@@ -255,7 +249,7 @@ func runXargs(ctx context.Context, c call) error {
 			maxArgs = n
 			args = args[1:]
 		default:
-			return usageError("there is no option " + args[0])
+			return unsupportedError("the option " + args[0])
 		}
 		args = args[1:]
 	}
@@ -272,17 +266,29 @@ func runXargs(ctx context.Context, c call) error {
 		if len(text) == 0 {
 			items = nil
 		}
+	} else if bytes.ContainsAny(text, `'"\`) {
+		return unsupportedError("quotes and backslashes in the input")
 	}
-	failed := false
-	for batch := range slices.Chunk(items, maxArgs) {
-		err := c.exec(ctx, slices.Concat(args, batch))
-		if err != nil && !errors.As(err, new(interp.ExitStatus)) {
+	batches := slices.Collect(slices.Chunk(items, maxArgs))
+	if len(items) == 0 && !needsInput {
+		batches = [][]string{nil}
+	}
+	return c.runBatches(ctx, args, batches)
+}
+
+// runBatches runs a command with each batch of arguments. Its exit statuses are those of xargs(1).
+func (c call) runBatches(ctx context.Context, command []string, batches [][]string) (failure error) {
+	for _, batch := range batches {
+		err := c.exec(ctx, slices.Concat(command, batch))
+		switch status, exited := errors.AsType[interp.ExitStatus](err); {
+		case err == nil:
+		case !exited, status == exitNotFound:
 			return err
+		case status == 255:
+			return interp.ExitStatus(124)
+		default:
+			failure = interp.ExitStatus(123)
 		}
-		failed = failed || err != nil
 	}
-	if failed {
-		return interp.ExitStatus(123) // as xargs(1) says
-	}
-	return nil
+	return failure
 }

@@ -3,6 +3,7 @@
 package shell
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -37,7 +38,7 @@ func TestCommands(t *testing.T) {
 		{"cp f f", 1, "", "the same file"},
 		{"cp f d g", 1, "", "not a directory"},
 		{"chmod 600 f && cp -p f c && find c -perm 600", 0, "c\n", ""},
-		{"cp -x f c", 2, "", "no option"},
+		{"cp -x f c", 2, "", "does not support the option"},
 
 		{"mv f m && cat m && ls", 0, "f\nd\nm\n", ""},
 		{"mv f d && ls d", 0, "f\ng\nh\n", ""},
@@ -72,7 +73,7 @@ func TestCommands(t *testing.T) {
 		{"gzip f && ls && gunzip f.gz && cat f", 0, "d\nf.gz\nf\n", ""},
 		{"gzip -k f && gzip -dc f.gz", 0, "f\n", ""},
 		{"gzip < f | gzip -d", 0, "f\n", ""},
-		{"gunzip f", 1, "", "does not end in .gz"},
+		{"gunzip f", 2, "", "does not end in .gz"},
 
 		{"cmp f f", 0, "", ""},
 		{"cmp f d/g", 1, "f d/g differ: byte 1\n", ""},
@@ -81,13 +82,13 @@ func TestCommands(t *testing.T) {
 		{"cmp f nothing", 2, "", "nothing"},
 
 		{"printf abc | sha256sum", 0, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  -\n", ""},
-		{"printf abc > f; sha256sum f; shasum -a 256 f", 0, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  f\nba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad f\n", ""},
+		{"printf abc > f; sha256sum f; shasum -a 256 f", 0, "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  f\nba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  f\n", ""},
 		{"sha256sum nothing", 1, "", "nothing"},
 
 		{"echo a b c | xargs -n 2 echo x", 0, "x a b\nx c\n", ""},
 		{"find . -type f | xargs cat", 0, "g\ni\nf\n", ""},
 		{`printf 'a b\000c' | xargs -0 -n 1 echo`, 0, "a b\nc\n", ""},
-		{"xargs echo nothing < /dev/null", 0, "", ""},
+		{"xargs -r echo nothing < /dev/null", 0, "", ""},
 		{"echo a | xargs false", 123, "", ""},
 		{"echo nothing | xargs rm", 123, "", "nothing"},
 
@@ -96,17 +97,17 @@ func TestCommands(t *testing.T) {
 		{"chmod 600 nothing", 1, "", "nothing"},
 		{"touch new && ls", 0, "d\nf\nnew\n", ""},
 		{"touch no/where", 1, "", "touch"},
-		{"wget f", 2, "", "wget -qO- URL"},
+		{"wget f", 2, "", "wget -qO- http://URL"},
 		{"printf abc | base64; printf YWJj | base64 -d", 0, "YWJj\nabc", ""},
 		{"x=$(mktemp) && test -f $x && case $x in /tmp/*) echo there;; esac; rm $x", 0, "there\n", ""},
 		{"pidof etcd", 1, "", ""},
-		{"kill -9 1", 2, "", "only etcd can be signalled"},
-		{"pidof sshd", 2, "", "only the process ID of etcd"},
+		{"kill -9 1", 2, "", "kill -SIGNAL $(pidof etcd)"},
+		{"pidof sshd", 2, "", "other calls than: pidof etcd"},
 		{"ls nothing f", 1, "f\n", "nothing"},
-		{"touch .h; ls; ls -a; ls -A d; ls -d d; ls d f", 0, "d\nf\n.\n..\n.h\nd\nf\ng\nh\nd\nd:\ng\nh\nf\n", ""},
-		{"touch -d 2020-01-02T03:04:05Z f && chmod 640 f && ls -l f", 0, "-rw-r-----          2 2020-01-02 03:04:05 f\n", ""},
+		{"touch .h; ls; ls -a; ls -A d; ls -d d; ls d f", 0, "d\nf\n.\n..\n.h\nd\nf\ng\nh\nd\nf\n\nd:\ng\nh\n", ""},
+		{"touch -d 2020-01-02T03:04:05Z f && chmod 640 f && ls -l f", 0, "-rw-r----- 1 0 0 2 Jan  2  2020 f\n", ""},
 		{"x=$(ls -i f); cp f e; mv f d/m; y=$(ls -di d/m); z=$(ls -i e); test \"${x% f}\" = \"${y% d/m}\" && test \"${x% f}\" != \"${z% e}\" && echo moved", 0, "moved\n", ""},
-		{"ls -Q", 2, "", "no option"},
+		{"ls -Q", 2, "", "does not support the option"},
 
 		{"find d -type f; find . -name '[gi]' -maxdepth 2", 0, "d/g\nd/h/i\n./d/g\n", ""},
 		{"find nothing d -type d", 1, "d\nd/h\n", "nothing"},
@@ -141,7 +142,7 @@ func TestCopyPreserves(t *testing.T) {
 	if err := os.Chtimes(filepath.Join(from, "f"), old, old); err != nil {
 		t.Fatal(err)
 	}
-	if err := copyTree(t.Context(), from, to, copyOptions{tree: true, preserve: true}); err != nil {
+	if err := (call{}).copyTree(t.Context(), from, to, copyOptions{tree: true, preserve: true, log: io.Discard}); err != nil {
 		t.Fatal(err)
 	}
 	info, err := os.Stat(filepath.Join(to, "f"))

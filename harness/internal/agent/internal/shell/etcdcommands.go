@@ -17,7 +17,7 @@ import (
 // chroot need not have /proc.
 func (s *script) pidOf(_ context.Context, c call) error {
 	if len(c.args) != 1 || c.args[0] != "etcd" {
-		return usageError("only the process ID of etcd is known: pidof etcd")
+		return unsupportedError("other calls than: pidof etcd")
 	}
 	pid := s.shell.EtcdPID()
 	if pid == 0 {
@@ -30,7 +30,9 @@ func (s *script) pidOf(_ context.Context, c call) error {
 // ourKill is the name to which kill is rewritten, to bypass the interpreter's builtin, which knows only its own jobs.
 const ourKill = "/bin/kill"
 
-// bypassBuiltins also makes umask a command that is not found, because the builtin would not apply to programs.
+// ourUmask does the same for umask, whose builtin would not apply to programs.
+const ourUmask = "/bin/umask"
+
 func bypassBuiltins(_ context.Context, args []string) ([]string, error) {
 	if args[0] == "kill" || args[0] == "umask" {
 		return append([]string{"/bin/" + args[0]}, args[1:]...), nil
@@ -47,9 +49,12 @@ func (s *script) kill(ctx context.Context, c call) error {
 		sig = max(syscall.Signal(number), unix.SignalNum("SIG"+strings.TrimPrefix(name, "SIG")))
 		args = args[1:]
 	}
+	if len(c.args) == 0 || (len(c.args) == 1 && c.args[0] != "-l" && strings.HasPrefix(c.args[0], "-")) {
+		return usageError("kill [-SIGNAL] PID")
+	}
 	pid := s.shell.EtcdPID()
 	if sig == 0 || len(args) != 1 || pid == 0 || args[0] != strconv.Itoa(pid) {
-		return usageError("only etcd can be signalled: kill -CONT $(pidof etcd)")
+		return unsupportedError("other calls than: kill -SIGNAL $(pidof etcd)")
 	}
 	return s.shell.SignalEtcd(ctx, sig)
 }

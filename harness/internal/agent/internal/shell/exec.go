@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"time"
@@ -100,6 +101,9 @@ func (s *script) runCommand(ctx context.Context, run command, args []string) err
 	go func() { done <- run(ctx, c) }()
 	select {
 	case err := <-done:
+		if errors.As(err, new(unsupportedError)) {
+			s.shell.Unsupported(filepath.Base(args[0]))
+		}
 		return exitOf(ctx, err, args[0], hc.Stderr)
 	case <-ctx.Done():
 		select {
@@ -124,7 +128,7 @@ func exitOf(ctx context.Context, err error, name string, stderr io.Writer) error
 		return interp.ExitStatus(exitBrokenPipe)
 	}
 	fmt.Fprintf(stderr, "%s: %v\n", name, err)
-	if errors.As(err, new(usageError)) {
+	if errors.As(err, new(usageError)) || errors.As(err, new(unsupportedError)) {
 		return interp.ExitStatus(exitUsage)
 	}
 	return interp.ExitStatus(1)

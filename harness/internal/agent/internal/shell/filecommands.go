@@ -3,7 +3,9 @@
 package shell
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -15,169 +17,208 @@ import (
 	"syscall"
 )
 
-// options parses leading single-letter options, up to an optional "--". known lists the valid letters, and long maps long
-// options to letters.
-func options(args []string, known string, long map[string]rune) (set map[rune]bool, rest []string, err error) {
-	set = map[rune]bool{}
-	for len(args) > 0 && len(args[0]) > 1 && args[0][0] == '-' {
-		arg := args[0]
-		args = args[1:]
-		if arg == "--" {
-			break
-		}
-		letters := arg[1:]
-		if letter, ok := long[arg]; ok {
-			letters = string(letter)
-		}
-		for _, letter := range letters {
-			if !strings.ContainsRune(known, letter) {
-				return nil, nil, usageError(fmt.Sprintf("there is no option %s", arg))
-			}
-			set[letter] = true
-		}
-	}
-	return set, args, nil
-}
-
 // makeDirs is mkdir [-p] [-m MODE] DIR….
 func makeDirs(_ context.Context, c call) error {
-	mode := ""
-	perm := fs.FileMode(0o777)
-	var args []string
-	for i := 0; i < len(c.args); i++ {
-		if c.args[i] == "-m" && i+1 < len(c.args) {
-			i++
-			mode = c.args[i]
-			continue
-		}
-		args = append(args, c.args[i])
-	}
-	set, dirs, err := options(args, "p", map[string]rune{"--parents": 'p'})
+	set, dirs, err := options(c.args, "pm:", map[string]rune{"--parents": 'p'})
 	if err != nil {
 		return err
 	}
 	if len(dirs) == 0 {
 		return usageError("mkdir [-p] [-m MODE] DIR…")
 	}
-	if mode != "" {
-		bits, err := strconv.ParseUint(mode, 8, 9)
+	perm := fs.FileMode(0o777)
+	if set.has('m') {
+		bits, err := strconv.ParseUint(set['m'], 8, 9)
 		if err != nil {
-			return usageError(fmt.Sprintf("-m %s: not an octal mode", mode))
+			return unsupportedError("the mode " + set['m'])
 		}
 		perm = fs.FileMode(bits)
 	}
 	var errs []error
-	for _, dir := range dirs {
-		if set['p'] {
-			err = os.MkdirAll(c.path(dir), 0o777)
+	for _, dir := range c.paths(dirs) {
+		_, missing := os.Stat(dir)
+		if set.has('p') {
+			err = os.MkdirAll(dir, 0o777)
 		} else {
-			err = os.Mkdir(c.path(dir), perm)
+			err = os.Mkdir(dir, perm)
 		}
-		if err == nil && mode != "" {
-			err = os.Chmod(c.path(dir), perm)
+		if err == nil && missing != nil && set.has('m') {
+			err = os.Chmod(dir, perm)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-// removeFiles is rm [-rf] FILE…. With -f a file that is not there is no error;
+// makeTemporary is mktemp [-d] [-p DIR] [TEMPLATE].
+func makeTemporary(_ context.Context, c call) error {
+	set, templates, err := options(c.args, "dp:", map[string]rune{"--directory": 'd'})
+	if err != nil {
+		return err
+	}
+	name := "tmp.XXXXXXXXXX"
+	if len(templates) > 0 {
+		name = templates[0]
+	}
+	end := strings.LastIndex(name, "X") + 1
+	prefix := strings.TrimRight(name[:end], "X")
+	if len(templates) > 1 || end-len(prefix) < len("XXX") || strings.Contains(name[end:], "/") || (set.has('p') && filepath.IsAbs(name)) {
+		return usageError("it takes one template with XXX in its file name, which must be relative with -p")
+	}
+	name = prefix + strings.Repeat(rand.Text(), end)[:end-len(prefix)] + name[end:]
+	if set.has('p') || len(templates) == 0 {
+		name = below(cmp.Or(set['p'], c.env.Get("TMPDIR").String(), "/tmp"), name)
+	}
+	if set.has('d') {
+		err = os.Mkdir(c.path(name), 0o700)
+	} else {
+		err = createEmpty(c.path(name))
+	}
+	if err == nil {
+		_, err = fmt.Fprintln(c.stdout, name)
+	}
+	return err
+}
+
+func createEmpty(path string) error {
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	return file.Close()
+}
+
+// verbose returns where a command lists its work.
+func (c call) verbose(set flags) io.Writer {
+	if set.has('v') {
+		return c.stdout
+	}
+	return io.Discard
+}
+
+// removeFiles is rm [-rfv] FILE…. With -f a file that is not there is no error;
 // everything else still is.
 func removeFiles(ctx context.Context, c call) error {
 	set, names, err := options(c.args, "rRfv", map[string]rune{"--recursive": 'r', "--force": 'f'})
 	if err != nil {
 		return err
 	}
-	if len(names) == 0 && !set['f'] {
+	if len(names) == 0 && !set.has('f') {
 		return usageError("rm [-rf] FILE…")
 	}
 	var errs []error
 	for _, name := range names {
-		base := filepath.Base(filepath.Clean(name))
-		if base == "/" || base == "." || base == ".." {
+		if base := filepath.Base(name); name != "" && (base == "/" || base == "." || base == "..") {
 			errs = append(errs, fmt.Errorf("refused to remove %q", name))
 			continue
 		}
-		err := removeOne(ctx, c.path(name), set['r'] || set['R'])
-		if set['f'] && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)) {
+		err := c.remove(ctx, name, set.has('r', 'R'), c.verbose(set))
+		if set.has('f') && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)) {
 			err = nil
-		}
-		if err == nil && set['v'] {
-			fmt.Fprintf(c.stdout, "removed %s\n", name)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
 }
 
-func removeOne(ctx context.Context, path string, tree bool) error {
+func (c call) remove(ctx context.Context, name string, tree bool, log io.Writer) error {
+	path := c.path(name)
 	info, err := os.Lstat(path)
 	if err != nil {
 		return err
 	}
-	if !info.IsDir() {
-		return os.Remove(path)
-	}
-	if !tree {
-		return &fs.PathError{Op: "remove", Path: path, Err: syscall.EISDIR}
-	}
-	// Remove the entries one by one, so that the operation can be cancelled.
-	entries, err := os.ReadDir(path)
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		if err := ctx.Err(); err != nil {
+	kind := ""
+	if info.IsDir() {
+		if !tree {
+			return &fs.PathError{Op: "remove", Path: path, Err: syscall.EISDIR}
+		}
+		kind = "directory "
+		// Remove the entries one by one, so that the operation can be cancelled.
+		entries, err := os.ReadDir(path)
+		if err != nil {
 			return err
 		}
-		if err := removeOne(ctx, filepath.Join(path, e.Name()), true); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return err
+		for _, e := range entries {
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			if err := c.remove(ctx, below(name, e.Name()), true, log); err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return err
+			}
 		}
 	}
-	return os.Remove(path)
+	if err = os.Remove(path); err == nil {
+		fmt.Fprintf(log, "removed %s'%s'\n", kind, name)
+	}
+	return err
 }
 
-// moveFiles is mv [-fn] FILE TARGET, or FILE… DIR. Between file systems it
-// copies and then removes.
+// below joins a directory and a name without cleaning them.
+func below(dir, name string) string { return strings.TrimSuffix(dir, "/") + "/" + name }
+
+// moveFiles is mv [-fnv] FILE TARGET, or FILE… DIR.
 func moveFiles(ctx context.Context, c call) error {
 	set, names, err := options(c.args, "fnv", nil)
 	if err != nil {
 		return err
 	}
+	if set.has('f') && set.has('n') {
+		return unsupportedError("-f together with -n")
+	}
 	return c.eachTarget(names, func(from, to string) error {
-		if set['n'] {
-			if _, err := os.Lstat(to); err == nil {
-				return nil
-			}
+		if _, err := os.Lstat(c.path(to)); err == nil && set.has('n') {
+			return nil
 		}
-		err := os.Rename(from, to)
-		if errors.Is(err, syscall.EXDEV) {
-			err = copyTree(ctx, from, to, copyOptions{tree: true, preserve: true})
-			if err == nil {
-				err = removeOne(ctx, from, true)
-			}
+		err := c.move(ctx, from, to)
+		if err == nil {
+			fmt.Fprintf(c.verbose(set), "renamed '%s' -> '%s'\n", from, to)
 		}
 		return err
 	})
 }
 
-// copyFiles is cp [-arRpdPfT] FILE TARGET, or FILE… DIR.
+// move renames a file. Between file systems it removes the target, copies the file, and removes that.
+func (c call) move(ctx context.Context, from, to string) error {
+	source, noSource := os.Lstat(c.path(from))
+	target, noTarget := os.Lstat(c.path(to))
+	replaces := noSource == nil && noTarget == nil
+	if replaces && os.SameFile(source, target) {
+		return fmt.Errorf("%s and %s are the same file", from, to)
+	}
+	err := syscall.Rename(c.path(from), c.path(to)) // os.Rename does not replace an empty directory
+	if err == nil {
+		return nil
+	}
+	if !errors.Is(err, syscall.EXDEV) || (replaces && source.IsDir() != target.IsDir()) {
+		return &os.LinkError{Op: "rename", Old: c.path(from), New: c.path(to), Err: err}
+	}
+	if replaces {
+		if err := os.Remove(c.path(to)); err != nil {
+			return err
+		}
+	}
+	if err := c.copyTree(ctx, from, to, copyOptions{tree: true, preserve: true, log: io.Discard}); err != nil {
+		return err
+	}
+	return c.remove(ctx, from, true, io.Discard)
+}
+
+// copyFiles is cp [-arRpdPfTv] FILE TARGET, or FILE… DIR.
 func copyFiles(ctx context.Context, c call) error {
 	set, names, err := options(c.args, "arRpdPfTv", map[string]rune{"--recursive": 'r', "--archive": 'a', "--preserve": 'p', "--force": 'f'})
 	if err != nil {
 		return err
 	}
 	how := copyOptions{
-		tree:     set['r'] || set['R'] || set['a'],
-		preserve: set['p'] || set['a'],
-		follow:   !set['d'] && !set['P'] && !set['a'] && !set['r'] && !set['R'],
+		tree: set.has('r', 'R', 'a'), preserve: set.has('p', 'a'), follow: !set.has('d', 'P', 'a', 'r', 'R'), force: set.has('f'),
+		log: c.verbose(set),
 	}
-	do := func(from, to string) error { return copyTree(ctx, from, to, how) }
-	if set['T'] {
+	do := func(from, to string) error { return c.copyTree(ctx, from, to, how) }
+	if set.has('T') {
 		if len(names) != 2 {
 			return usageError("with -T: one file and one target")
 		}
-		return do(c.path(names[0]), c.path(names[1]))
+		return do(names[0], names[1])
 	}
 	return c.eachTarget(names, do)
 }
@@ -200,11 +241,11 @@ func (c call) eachTarget(names []string, do func(from, to string) error) error {
 	}
 	var errs []error
 	for _, file := range files {
-		to := c.path(target)
+		to := target
 		if into {
-			to = filepath.Join(to, filepath.Base(filepath.Clean(c.path(file))))
+			to = below(target, filepath.Base(file))
 		}
-		errs = append(errs, do(c.path(file), to))
+		errs = append(errs, do(file, to))
 	}
 	return errors.Join(errs...)
 }
@@ -213,10 +254,14 @@ func (c call) eachTarget(names []string, do func(from, to string) error) error {
 type copyOptions struct {
 	tree     bool // directories too
 	follow   bool // a link's target, not the link
-	preserve bool // modes and times
+	preserve bool // modes, owners and times
+	force    bool // it replaces a target that cannot be opened
+
+	log io.Writer
 }
 
-func copyTree(ctx context.Context, from, to string, how copyOptions) error {
+func (c call) copyTree(ctx context.Context, source, target string, how copyOptions) error {
+	from, to := c.path(source), c.path(target)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -228,25 +273,29 @@ func copyTree(ctx context.Context, from, to string, how copyOptions) error {
 	if err != nil {
 		return err
 	}
+	if _, missing := os.Lstat(to); !info.IsDir() || (how.tree && missing != nil) {
+		fmt.Fprintf(how.log, "'%s' -> '%s'\n", source, target)
+	}
 	switch {
 	case info.IsDir():
-		return copyDir(ctx, from, to, info, how)
+		return c.copyDir(ctx, source, target, info, how)
 	case info.Mode()&fs.ModeSymlink != 0:
-		target, err := os.Readlink(from)
+		link, err := os.Readlink(from)
 		if err != nil {
 			return err
 		}
 		if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		return os.Symlink(target, to)
+		return os.Symlink(link, to)
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("%s is neither a file, a directory nor a symbolic link", from)
+		return unsupportedError("the special file " + source)
 	}
 	return copyFile(ctx, from, to, info, how)
 }
 
-func copyDir(ctx context.Context, from, to string, info fs.FileInfo, how copyOptions) error {
+func (c call) copyDir(ctx context.Context, source, target string, info fs.FileInfo, how copyOptions) error {
+	from, to := c.path(source), c.path(target)
 	if !how.tree {
 		return fmt.Errorf("%s is a directory, and -r was not given", from)
 	}
@@ -264,11 +313,11 @@ func copyDir(ctx context.Context, from, to string, info fs.FileInfo, how copyOpt
 	}
 	var errs []error
 	for _, e := range entries {
-		errs = append(errs, copyTree(ctx, filepath.Join(from, e.Name()), filepath.Join(to, e.Name()), how))
+		errs = append(errs, c.copyTree(ctx, below(source, e.Name()), below(target, e.Name()), how))
 	}
 	switch {
 	case how.preserve:
-		errs = append(errs, os.Chmod(to, info.Mode().Perm()), os.Chtimes(to, info.ModTime(), info.ModTime()))
+		errs = append(errs, preserve(to, info))
 	case made && info.Mode().Perm()&0o700 != 0o700:
 		errs = append(errs, os.Chmod(to, info.Mode().Perm()))
 	}
@@ -285,6 +334,9 @@ func copyFile(ctx context.Context, from, to string, info fs.FileInfo, how copyOp
 	}
 	defer in.Close()
 	out, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, info.Mode().Perm())
+	if err != nil && how.force && !errors.Is(err, syscall.EISDIR) && syscall.Unlink(to) == nil {
+		out, err = os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, info.Mode().Perm())
+	}
 	if err != nil {
 		return err
 	}
@@ -304,5 +356,12 @@ func copyFile(ctx context.Context, from, to string, info fs.FileInfo, how copyOp
 	if !how.preserve {
 		return nil
 	}
-	return errors.Join(out.Chmod(info.Mode().Perm()), os.Chtimes(to, info.ModTime(), info.ModTime()))
+	return preserve(to, info)
+}
+
+// preserve gives a copy the owner, the mode and the time of its source.
+func preserve(path string, source fs.FileInfo) error {
+	owner := source.Sys().(*syscall.Stat_t)
+	_ = os.Chown(path, int(owner.Uid), int(owner.Gid)) // cp also goes on if it lacks the privilege
+	return errors.Join(os.Chmod(path, source.Mode().Perm()), os.Chtimes(path, source.ModTime(), source.ModTime()))
 }

@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/user"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"mvdan.cc/sh/v3/interp"
 )
@@ -27,68 +29,113 @@ func listFiles(ctx context.Context, c call) error {
 		names = []string{"."}
 	}
 	var errs []error
-	for i, name := range names {
+	var files, dirs []entry
+	for _, name := range slices.Sorted(slices.Values(names)) {
 		errs = append(errs, ctx.Err())
 		info, err := os.Lstat(c.path(name))
-		if err == nil && info.Mode()&fs.ModeSymlink != 0 && !set['l'] && !set['d'] {
+		if err == nil && info.Mode()&fs.ModeSymlink != 0 && !set.has('l', 'd') {
 			info, err = os.Stat(c.path(name))
 		}
 		switch {
 		case err != nil:
 			errs = append(errs, err)
-		case !info.IsDir() || set['d']:
-			errs = append(errs, c.listOne(info, name, set))
+		case !info.IsDir() || set.has('d'):
+			files = append(files, entry{name, c.path(name), info})
 		default:
-			if len(names) > 1 {
-				fmt.Fprintf(c.stdout, "%s%s:\n", strings.Repeat("\n", min(1, i)), name)
-			}
-			errs = append(errs, c.listDir(name, set))
+			dirs = append(dirs, entry{name, c.path(name), info})
 		}
+	}
+	errs = append(errs, c.list(files, set))
+	for i, dir := range dirs {
+		if len(names) > 1 {
+			fmt.Fprintf(c.stdout, "%s%s:\n", strings.Repeat("\n", min(1, i+len(files))), dir.name)
+		}
+		errs = append(errs, c.listDir(dir.path, set))
 	}
 	return errors.Join(errs...)
 }
 
-func (c call) listDir(dir string, set map[rune]bool) error {
-	entries, err := os.ReadDir(c.path(dir))
+// entry is a file that ls lists.
+type entry struct {
+	name, path string
+	info       fs.FileInfo
+}
+
+func (e entry) stat() *syscall.Stat_t { return e.info.Sys().(*syscall.Stat_t) }
+
+func (c call) listDir(dir string, set flags) error {
+	found, err := os.ReadDir(dir)
 	if err != nil {
 		return err
 	}
-	names := make([]string, 0, len(entries)+2)
-	if set['a'] {
+	var names []string
+	if set.has('a') {
 		names = append(names, ".", "..")
 	}
-	for _, e := range entries {
-		if set['a'] || set['A'] || !strings.HasPrefix(e.Name(), ".") {
+	for _, e := range found {
+		if set.has('a', 'A') || !strings.HasPrefix(e.Name(), ".") {
 			names = append(names, e.Name())
 		}
 	}
+	var entries []entry
+	var sectors int64
 	for _, name := range names {
-		info, err := os.Lstat(filepath.Join(c.path(dir), name))
-		if errors.Is(err, fs.ErrNotExist) {
+		e := entry{name: name, path: below(dir, name)}
+		if e.info, err = os.Lstat(e.path); errors.Is(err, fs.ErrNotExist) {
 			continue // it went away meanwhile
+		} else if err != nil {
+			return err
 		}
-		if err == nil {
-			err = c.listOne(info, name, set)
+		entries = append(entries, e)
+		sectors += e.stat().Blocks
+	}
+	if set.has('l') {
+		fmt.Fprintln(c.stdout, "total", (sectors+1)/2)
+	}
+	return c.list(entries, set)
+}
+
+func (c call) list(entries []entry, set flags) error {
+	for _, e := range entries {
+		line := e.name
+		if set.has('l') {
+			line = e.long()
 		}
-		if err != nil {
+		if set.has('i') {
+			line = fmt.Sprint(e.stat().Ino, " ", line)
+		}
+		if _, err := fmt.Fprintln(c.stdout, line); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (c call) listOne(info fs.FileInfo, name string, set map[rune]bool) error {
-	if set['l'] {
-		name = fmt.Sprintf("%v %10d %s %s", info.Mode(), info.Size(), info.ModTime().UTC().Format("2006-01-02 15:04:05"), name)
+// long returns the fields of ls -l, without aligning them.
+func (e entry) long() string {
+	const halfYear = 4383 * time.Hour
+	owner, group := fmt.Sprint(e.stat().Uid), fmt.Sprint(e.stat().Gid)
+	if u, err := user.LookupId(owner); err == nil {
+		owner = u.Username
 	}
-	if is, ok := info.Sys().(*syscall.Stat_t); ok && set['i'] {
-		name = fmt.Sprintf("%d %s", is.Ino, name)
+	if g, err := user.LookupGroupId(group); err == nil {
+		group = g.Name
 	}
-	_, err := fmt.Fprintln(c.stdout, name)
-	return err
+	modified := e.info.ModTime().UTC().Format("Jan _2 15:04")
+	if age := time.Since(e.info.ModTime()); age < 0 || age > halfYear {
+		modified = e.info.ModTime().UTC().Format("Jan _2  2006")
+	}
+	kind := map[fs.FileMode]string{
+		0: "-", fs.ModeDir: "d", fs.ModeSymlink: "l", fs.ModeNamedPipe: "p", fs.ModeSocket: "s", fs.ModeDevice: "b", fs.ModeDevice | fs.ModeCharDevice: "c",
+	}[e.info.Mode().Type()]
+	line := fmt.Sprintf("%s%s %d %s %s %d %s %s", kind, e.info.Mode().Perm().String()[1:], e.stat().Nlink, owner, group, e.info.Size(), modified, e.name)
+	if target, err := os.Readlink(e.path); err == nil {
+		line += " -> " + target
+	}
+	return line
 }
 
-const findUsage = usageError(`find [PATH…] [-maxdepth N] [-type f|d|l] [-name GLOB] [-perm OCTAL] [-print | -exec COMMAND [ARG]… ;]`)
+const findUsage = unsupportedError(`other calls than: find [PATH…] [-maxdepth N] [-type f|d|l] [-name GLOB] [-perm OCTAL] [-print | -exec COMMAND [ARG]… ;]`)
 
 // search holds the parsed arguments of find.
 type search struct {
@@ -102,16 +149,21 @@ type search struct {
 
 func parseFind(args []string) (search, error) {
 	s := search{depth: -1, perm: -1}
-	for len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+	for len(args) > 0 && !strings.HasPrefix(args[0], "-") && args[0] != "!" && args[0] != "(" {
 		s.paths = append(s.paths, args[0])
 		args = args[1:]
 	}
 	if len(s.paths) == 0 {
 		s.paths = []string{"."}
 	}
+	seen := map[string]bool{}
 	for len(args) > 0 {
 		test := args[0]
 		args = args[1:]
+		if seen[test] || seen["-print"] || seen["-exec"] { // a search has one value for each test, and acts after all of them
+			return s, findUsage
+		}
+		seen[test] = true
 		if test == "-print" {
 			continue
 		}
@@ -121,11 +173,16 @@ func parseFind(args []string) (search, error) {
 		var err error
 		switch test {
 		case "-maxdepth":
-			s.depth, err = strconv.Atoi(args[0])
+			var depth uint64
+			depth, err = strconv.ParseUint(args[0], 10, 31)
+			s.depth = int(depth)
 		case "-type":
 			s.kind = args[0]
 		case "-name":
 			s.glob = args[0]
+			if s.glob == "" || strings.Contains(s.glob, "[!") || strings.Contains(s.glob, "[:") { // filepath.Match reads these differently
+				return s, findUsage
+			}
 			_, err = filepath.Match(s.glob, "")
 		case "-perm":
 			var perm uint64
@@ -141,7 +198,7 @@ func parseFind(args []string) (search, error) {
 		default:
 			return s, findUsage
 		}
-		if err != nil || (s.kind != "" && !slices.Contains([]string{"f", "d", "l"}, s.kind)) {
+		if err != nil || (seen["-type"] && !slices.Contains([]string{"f", "d", "l"}, s.kind)) {
 			return s, findUsage
 		}
 		args = args[1:]
@@ -197,7 +254,7 @@ func (s search) walk(ctx context.Context, c call, name string, depth int) error 
 	}
 	var errs []error
 	for _, e := range entries {
-		errs = append(errs, s.walk(ctx, c, strings.TrimSuffix(name, "/")+"/"+e.Name(), depth+1))
+		errs = append(errs, s.walk(ctx, c, below(name, e.Name()), depth+1))
 	}
 	return errors.Join(errs...)
 }

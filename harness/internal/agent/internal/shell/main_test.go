@@ -5,6 +5,7 @@ package shell
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,6 +31,7 @@ func TestMain(m *testing.M) {
 	}
 	syscall.Umask(0o022)
 	sh := &Shell{Parent: anyThread{}, EtcdPID: func() int { return 0 }, SyncDisk: func() error { return nil }}
+	sh.Unsupported = func(command string) { fmt.Fprintln(os.Stderr, reportedAsUnsupported, command) }
 	os.Exit(sh.Run(context.Background(), os.Args[2], harness.Streams{In: strings.NewReader(""), Out: os.Stdout, Err: os.Stderr}))
 }
 
@@ -56,3 +58,6 @@ func runIn(t *testing.T, root, script string) harness.Output {
 	}
 	return harness.Output{Stdout: stdout.String(), Stderr: stderr.String(), ExitCode: cmd.ProcessState.ExitCode()}
 }
+
+// reportedAsUnsupported is what the shell of runIn prints for a call of Shell.Unsupported.
+const reportedAsUnsupported = "reported as unsupported:"

@@ -64,7 +64,7 @@ func parseInvocation(args []string) (invocation, error) {
 				inv.options = append(inv.options, sign+string(letter))
 			case letter == 'o':
 				if len(args) == 0 || !slices.Contains(optionNames, args[0]) {
-					return inv, usageError(arg + " takes one of " + strings.Join(optionNames, ", "))
+					return inv, unsupportedError(arg + " without one of " + strings.Join(optionNames, ", "))
 				}
 				inv.options = append(inv.options, sign+"o", args[0])
 				args = args[1:]
@@ -73,7 +73,7 @@ func parseInvocation(args []string) (invocation, error) {
 			case letter == 's' && sign == "-":
 				input = true
 			default:
-				return inv, usageError("there is no option " + sign + string(letter))
+				return inv, unsupportedError("the option " + sign + string(letter))
 			}
 		}
 	}

@@ -36,8 +36,8 @@ func TestSh(t *testing.T) {
 		{"sh /srv/bad; echo $?", "2\n", "/srv/bad:1:"},
 		{"sh /srv; echo $?", "126\n", "sh: read /srv: is a directory"},
 		{"sh /none; echo $?", "127\n", "sh: open /none: no such file"},
-		{"sh -q; echo $?", "2\n", "sh: there is no option -q"},
-		{"sh -o vi; echo $?", "2\n", "sh: -o takes one of allexport"},
+		{"sh -q; echo $?", "2\n", "does not support the option -q"},
+		{"sh -o vi; echo $?", "2\n", "-o without one of allexport"},
 		{"sh -c; echo $?", "2\n", "sh: -c takes a script"},
 		{"sh /srv/itself; echo $?", "2\n", "sh: scripts call each other 64 deep"},
 

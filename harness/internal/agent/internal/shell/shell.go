@@ -38,6 +38,8 @@ type Shell struct {
 	EtcdPID    func() int // 0: etcd is not running
 	SignalEtcd func(context.Context, syscall.Signal) error
 	SyncDisk   func() error // flushes the fault-injection file system, if any
+	// Unsupported is told the name of a command that has refused a call which its original may accept.
+	Unsupported func(command string)
 	// KeepJob takes over the background jobs of a command. done is closed when they have ended, and stop ends them.
 	KeepJob func(command string, done <-chan struct{}, stop func())
 }
@@ -181,6 +183,8 @@ func (s *script) exec(ctx context.Context, args []string) error {
 	switch args[0] {
 	case ourKill:
 		return s.runCommand(ctx, s.kill, args)
+	case ourUmask:
+		return s.runCommand(ctx, func(context.Context, call) error { return unsupportedError("any use") }, args)
 	case "pidof":
 		return s.runCommand(ctx, s.pidOf, args)
 	case "sync":

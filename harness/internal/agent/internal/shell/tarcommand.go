@@ -19,7 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 )
 
-const tarUsage = usageError("tar -c|-x|-t [-zv] -f FILE [-C DIR] [MEMBER…]")
+const tarUsage = unsupportedError("other calls than: tar -c|-x|-t [-pzv] -f FILE [-C DIR] [MEMBER…]")
 
 // tarCall is a call of tar.
 type tarCall struct {
@@ -32,7 +32,7 @@ type tarCall struct {
 }
 
 func parseTar(c call) (tarCall, error) {
-	t := tarCall{dir: c.dir}
+	var t tarCall
 	for i := 0; i < len(c.args); i++ {
 		arg := c.args[i]
 		letters, dashed := strings.CutPrefix(arg, "-")
@@ -40,7 +40,8 @@ func parseTar(c call) (tarCall, error) {
 			t.members = append(t.members, arg)
 			continue
 		}
-		for _, letter := range letters {
+	group:
+		for at, letter := range letters {
 			switch letter {
 			case 'c', 'x', 't':
 				if t.do != 0 {
@@ -51,19 +52,30 @@ func parseTar(c call) (tarCall, error) {
 				t.zip = true
 			case 'v':
 				t.verbose = true
-			case 'p':
+			case 'p': // modes are always kept, as they are for root
 			case 'f', 'C':
-				i++
-				if i >= len(c.args) {
+				value := letters[at+1:]
+				isJoined := dashed && value != ""
+				if !isJoined {
+					i++
+					if i >= len(c.args) {
+						return t, usageError(fmt.Sprintf("-%c requires a value", letter))
+					}
+					value = c.args[i]
+				}
+				switch {
+				case letter == 'f' && t.file == "":
+					t.file = value
+				case letter == 'C' && t.dir == "" && t.members == nil && value != "": // it applies only to the members after it
+					t.dir = c.path(value)
+				default:
 					return t, tarUsage
 				}
-				if letter == 'f' {
-					t.file = c.args[i]
-				} else {
-					t.dir = c.path(c.args[i])
+				if isJoined {
+					break group
 				}
 			default:
-				return t, usageError(fmt.Sprintf("there is no option %q; %s", letter, tarUsage))
+				return t, unsupportedError("the option " + arg)
 			}
 		}
 	}
@@ -71,13 +83,17 @@ func parseTar(c call) (tarCall, error) {
 		return t, tarUsage
 	}
 	if t.do != 'c' && len(t.members) > 0 {
-		return t, usageError("only whole archives can be unpacked or listed here")
+		return t, unsupportedError("unpacking or listing a part of an archive")
 	}
+	if t.do == 't' && t.verbose {
+		return t, unsupportedError("-t together with -v")
+	}
+	t.dir = cmp.Or(t.dir, c.dir)
 	return t, nil
 }
 
 // tarFiles implements the subset of tar that documented procedures use: it creates, lists or extracts whole archives relative
-// to a directory. -z compresses; compression is detected automatically when reading. Entries that would be extracted outside
+// to a directory. -z compresses; when reading a file, compression is also detected without it. Entries that would be extracted outside
 // the directory are rejected.
 func tarFiles(ctx context.Context, c call) error {
 	t, err := parseTar(c)
@@ -97,15 +113,29 @@ func tarFiles(ctx context.Context, c call) error {
 		in = ctxio.Reader(ctx, file)
 	}
 	buffered := bufio.NewReaderSize(in, 64<<10)
-	in = buffered
-	if magic, err := buffered.Peek(2); err == nil && string(magic) == "\x1f\x8b" {
+	magic, _ := buffered.Peek(2)
+	switch isZipped := string(magic) == "\x1f\x8b"; {
+	case len(magic) == 0:
+		return errors.New("this does not look like a tar archive")
+	case isZipped && !t.zip && t.file == "-":
+		return errors.New("the archive is compressed: use -z")
+	case isZipped || t.zip:
 		zipped, err := gzip.NewReader(buffered)
 		if err != nil {
 			return err
 		}
 		defer zipped.Close()
-		in = zipped
+		if err := t.read(ctx, c, zipped); err != nil {
+			return err
+		}
+		_, err = io.Copy(io.Discard, zipped) // verifies the checksum
+		return err
 	}
+	return t.read(ctx, c, buffered)
+}
+
+// read lists or extracts an uncompressed archive.
+func (t tarCall) read(ctx context.Context, c call, in io.Reader) error {
 	if t.do == 't' {
 		return listTar(c, in)
 	}
@@ -121,7 +151,11 @@ func (t tarCall) named(c call) func(string) {
 	if !t.verbose {
 		return nil
 	}
-	return func(name string) { fmt.Fprintln(c.stdout, name) }
+	log := c.stdout
+	if t.do == 'c' && t.file == "-" {
+		log = c.stderr
+	}
+	return func(name string) { fmt.Fprintln(log, name) }
 }
 
 func listTar(c call, in io.Reader) error {

@@ -8,13 +8,14 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 )
 
-const wgetUsage = usageError("wget -qO- URL")
+const wgetUsage = unsupportedError("other calls than: wget -qO- http://URL")
 
 // getURL is wget -qO- URL, without TLS.
 func getURL(ctx context.Context, c call) error {
-	if len(c.args) != 2 || !slices.Contains([]string{"-qO-", "-O-"}, c.args[0]) {
+	if len(c.args) != 2 || !slices.Contains([]string{"-qO-", "-O-"}, c.args[0]) || !strings.HasPrefix(c.args[1], "http://") {
 		return wgetUsage
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.args[1], http.NoBody)
