@@ -12,6 +12,8 @@ import (
 	"runtime"
 	"syscall"
 
+	"golang.org/x/term"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	realboot "github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/boot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/crictl"
@@ -20,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/runc"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/timerslack"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // realMain runs the modes of `firedrill agent` in system containers. Package shim handles two more modes, before main runs.
@@ -31,7 +34,7 @@ import (
 //	erase                 also removes its disk
 //	real                  the agent
 //	enter …               what an engine's exec runs: a command, or the relay to the agent
-//	kubelet, containerd   the programs of these units, which ignore their arguments
+//	kubelet, containerd   the programs of these units, which take no arguments
 //	crictl …
 //	runc …                the runc wrapper for Kubernetes nodes and Docker hosts
 func realMain(mode string, args []string) (status int, ran bool) {
@@ -52,17 +55,41 @@ func realMain(mode string, args []string) (status int, ran bool) {
 	case realhost.ModeEnter:
 		err = withBoot(func(b realhost.Boot) error { return enter(b, args) })
 	case "kubelet", "containerd":
+		if len(args) > 0 {
+			reportUnsupported(mode + " with flags")
+			return exitStatus(fmt.Errorf("the drill's %s is an imitation, and has no flags", mode)), true
+		}
 		_ = os.WriteFile("/proc/self/comm", []byte(mode), 0) // for pgrep and pkill
 		err = kubelet.RunUnit(context.Background(), kubeletSocket, mode, os.Stdout)
 	case "runc":
 		return runc.Main(args), true
 	case "crictl":
-		streams := harness.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}
-		return crictl.Command{Socket: kubeletSocket, LogPath: LogPath, EtcdDir: realhost.EtcdDir, Streams: streams}.Run(args), true
+		return runCrictl(args), true
 	default:
 		return 0, false
 	}
 	return exitStatus(err), true
+}
+
+func runCrictl(args []string) int {
+	return crictl.Command{
+		Socket: kubeletSocket, LogPath: LogPath, EtcdDir: realhost.EtcdDir, ConfigPath: "/etc/crictl.yaml",
+		Streams: harness.Streams{In: os.Stdin, Out: os.Stdout, Err: os.Stderr}, AtTerminal: isAtTerminal(),
+		Unsupported: func() { reportUnsupported("crictl with this command or flag") },
+	}.Run(args)
+}
+
+// isAtTerminal reports whether the input is a terminal, or would be a person's: that of the runbook itself, or of its ssh -t.
+// The script in front of docker has the same rule.
+func isAtTerminal() bool {
+	in, _ := os.Stdin.Stat()
+	typed, _ := os.Stat("/usr/local/lib/firedrill/input") // it exists only with a runbook
+	return term.IsTerminal(int(os.Stdin.Fd())) || os.SameFile(in, typed) || os.Getenv("FIREDRILL_TERMINAL") != ""
+}
+
+// reportUnsupported reports a call that an imitation lacks as a missing program.
+func reportUnsupported(name string) {
+	reportToDrill(realstep.Step{Kind: realstep.Lack, Key: string(harness.LacksProgram), Title: name})
 }
 
 // withBoot calls run with the description of this machine.

@@ -20,10 +20,10 @@ has_image() {
     fi
 }
 
-# Without access to containerd, a pull fails as any other command does.
-if [[ " $* " == *" pull "[!\ ]* && " $* " != *" --help "* && " $* " != *" -h "* && $(subcommand "$@") == pull ]]; then
+# Without access to containerd, a pull fails as any other command does. The program judges the global options, and a pull with flags.
+if [[ ${*: -2:1} == pull && ${!#} == [!-]* && $(subcommand "$@") == pull ]]; then
     image=${!#}
-    "${program[@]}" pods --quiet >/dev/null || exit
+    "${program[@]}" "${@:1:$#-2}" pods --quiet >/dev/null || exit
     if has_image "$image"; then
         /.firedrill/firedrill record guessed-image '' "$image"
         exec echo "Image is up to date for $image"

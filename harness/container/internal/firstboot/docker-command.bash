@@ -21,6 +21,9 @@ drop_input() {
     done
 }
 
+# expect_known_flags lets the program judge the flags of a call that it will not get. It reads them before it prints its help.
+expect_known_flags() { $program "${args[@]}" --help >/dev/null || exit; }
+
 # expect_same_context fails if a build would give another image than the one that the drill has built.
 expect_same_context() {
     local sums=/usr/lib/firedrill-build-sums
@@ -36,7 +39,7 @@ skip_build() {
     for at in "${!args[@]}"; do
         case $verb:${args[at]} in
             :up | :create | :run | :exec | :logs | :start | :stop | :restart | :rm | :down) verb=${args[at]} ;;
-            :build) [[ $at -gt 0 && ${args[at - 1]} == -* ]] || { expect_same_context; exec echo "The images were built before the drill."; } ;;
+            :build) [[ $at -gt 0 && ${args[at - 1]} == -* ]] || { expect_known_flags; expect_same_context; exec echo "The images were built before the drill."; } ;;
             up:--build | create:--build | run:--build) expect_same_context; args=("${args[@]:0:at}" "${args[@]:at+1}"); return ;;
         esac
     done
@@ -70,6 +73,7 @@ esac
 case "${0##*/} $* " in
     "docker pull "* | "docker image pull "*)
         if $program image inspect -- "${args[-1]}" >/dev/null 2>&1; then
+            expect_known_flags
             /.firedrill/firedrill record guessed-image '' "${args[-1]}"
             exec echo "Status: Image is up to date for ${args[-1]}"
         fi

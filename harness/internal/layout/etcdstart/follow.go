@@ -110,13 +110,25 @@ func follow(p etcdconfig.Process, host Host, mode Mode, depth int) (start Start,
 type Script struct {
 	File, Text string
 	Params     []string // the arguments for `set`: options, "--" and the positional parameters
+	Ignored    []string // the shell's options that may have an effect, and that are not in Params
 }
 
-// ScriptOf reads the arguments of a shell. Of its options it keeps -a and -e.
+// ScriptOf reads the arguments of a shell.
 func ScriptOf(args []string) Script {
 	shell, _ := shellscan.Unwrap(append([]string{"sh"}, args...))
-	options := slices.DeleteFunc([]string{"-a", "-e"}, func(option string) bool { return !shell.Has(option) })
-	return Script{File: shell.File, Text: shell.Script, Params: slices.Concat(options, []string{"--"}, shell.Params)}
+	script := Script{File: shell.File, Text: shell.Script}
+	for _, o := range shell.Options {
+		switch {
+		case slices.Contains([]string{"-a", "-e", "-f", "-u"}, o.Flag):
+			script.Params = append(script.Params, o.Flag)
+		case o.Flag == "-o" && slices.Contains([]string{"allexport", "errexit", "noglob", "nounset", "pipefail"}, o.Value):
+			script.Params = append(script.Params, o.Flag, o.Value)
+		case !slices.Contains([]string{"-c", "-s", "-x"}, o.Flag): // -x only traces
+			script.Ignored = append(script.Ignored, o.Flag)
+		}
+	}
+	script.Params = slices.Concat(script.Params, []string{"--"}, shell.Params)
+	return script
 }
 
 // FileOf returns the program that a command line runs, or the file that it gives to a shell. It is "" for `sh -c`.

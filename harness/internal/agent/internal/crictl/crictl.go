@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/pflag"
+	"sigs.k8s.io/yaml"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/kubelet"
@@ -22,63 +22,99 @@ const (
 	lacks    = "the drill's crictl is an imitation, and lacks this call, which a real one may have"
 )
 
+var (
+	errUnsupported = errors.New(lacks)
+	errHelp        = errors.New("the original prints its help, does nothing, and succeeds")
+)
+
+func unsupported(format string, args ...any) error {
+	return fmt.Errorf("%w: %s", errUnsupported, fmt.Sprintf(format, args...))
+}
+
 // Command is one call of crictl.
 type Command struct {
-	Socket  string // path of the simulated kubelet's socket
-	LogPath string // etcd's log
-	EtcdDir string // directory with the binaries of etcd's image
-	Streams harness.Streams
+	Socket     string // path of the simulated kubelet's socket
+	LogPath    string // etcd's log
+	EtcdDir    string // directory with the binaries of etcd's image
+	ConfigPath string // the node's crictl.yaml
+	Streams    harness.Streams
+	AtTerminal bool // the input is a terminal, or would be one on a real node
+	// Unsupported, if not nil, is told of a call that the original may accept. The caller may discard the error message.
+	Unsupported func()
 }
 
 // Run runs crictl with the arguments after its name, and returns its exit code.
 func (c Command) Run(args []string) int {
-	if err := c.run(args); err != nil {
-		_, _ = fmt.Fprintln(c.Streams.Err, "FATA[0000]", err)
-		return 1
+	err := c.run(args)
+	switch {
+	case err == nil:
+		return 0
+	case errors.Is(err, errHelp):
+		_, _ = fmt.Fprintln(c.Streams.Out, "USAGE: crictl [global options] command [command options] [arguments...]\n"+commands)
+		return 0
+	case errors.Is(err, errUnsupported) && c.Unsupported != nil:
+		c.Unsupported()
 	}
-	return 0
+	_, _ = fmt.Fprintln(c.Streams.Err, "FATA[0000]", err)
+	return 1
 }
 
 func (c Command) run(args []string) error {
 	global := newFlags()
-	global.StringP("runtime-endpoint", "r", "", "")
-	global.StringP("image-endpoint", "i", "", "")
-	if err := global.Parse(args); err != nil {
-		return fmt.Errorf("%s: %w", lacks, err)
-	} else if global.NArg() == 0 {
-		return errors.New(commands)
+	runtime := withShort(global, global.String, "runtime-endpoint", "r", os.Getenv("CONTAINER_RUNTIME_ENDPOINT"))
+	images := withShort(global, global.String, "image-endpoint", "i", os.Getenv("IMAGE_SERVICE_ENDPOINT"))
+	if err := global.parse(args); err != nil {
+		return err
 	}
-	name := global.Arg(0)
+	for _, endpoint := range []string{*runtime, *images} {
+		if endpoint != "" && !c.serves(endpoint) {
+			return unsupported("the endpoint %s; if your nodes have it, make it the runtime-endpoint in their %s", endpoint, c.ConfigPath)
+		}
+	}
+	if global.NArg() == 0 {
+		return errHelp
+	}
 	f := newFlags()
-	var do func(ids []string) error
-	switch name {
+	var do func(operands []string) error
+	switch name := global.Arg(0); name {
 	case "ps", "pods":
 		do = c.list(f, name == "pods")
 	case "inspect":
 		do = c.inspect(f)
 	case "version":
 		do = c.version
-	case "stop", "stopp", "rm", "rmp":
-		do = c.end(f, strings.HasPrefix(name, "rm"), name == "stopp" || name == "rmp")
+	case "stop":
+		do = c.stop(f)
+	case "stopp":
+		do = c.stopSandboxes
+	case "rm", "rmp":
+		do = c.remove(f, name == "rmp")
 	case "logs":
 		do = c.logs(f)
 	case "exec":
 		do = c.exec(f)
+	case "pull": // the script in front of this program answers the others
+		return unsupported("pull with anything but one image")
 	default:
-		return fmt.Errorf("%s: unknown command %q; %s", lacks, name, commands)
+		return unsupported("unknown command %q; %s", name, commands)
 	}
-	f.SetInterspersed(name != "exec")
-	if err := f.Parse(global.Args()[1:]); err != nil {
-		return fmt.Errorf("%s: %s: %w", lacks, name, err)
+	if err := f.parse(global.Args()[1:]); err != nil {
+		return err
 	}
 	return do(f.Args())
 }
 
-func newFlags() *pflag.FlagSet {
-	f := pflag.NewFlagSet("crictl", pflag.ContinueOnError)
-	f.SetOutput(io.Discard)
-	f.SetInterspersed(false)
-	return f
+// serves reports whether the user's nodes are known to have an endpoint: it is containerd's, or the one in their crictl.yaml.
+func (c Command) serves(endpoint string) bool {
+	var config struct {
+		Endpoint string `json:"runtime-endpoint"`
+	}
+	text, _ := os.ReadFile(c.ConfigPath) // most nodes have none
+	_ = yaml.Unmarshal(text, &config)
+	socket := func(endpoint string) string {
+		return strings.Replace(strings.TrimPrefix(endpoint, "unix://"), "/var/run/", "/run/", 1)
+	}
+	return socket(endpoint) == "/run/containerd/containerd.sock" || socket(endpoint) == socket(config.Endpoint)
 }
 
 // item is a container, or a sandbox.
@@ -118,46 +154,107 @@ func (c Command) find(sandbox bool, id string) (item, error) {
 	return items[0], nil
 }
 
-// end implements the subcommands stop, stopp, rm and rmp. Without --timeout, a container is killed at once.
-func (c Command) end(f *pflag.FlagSet, remove, sandbox bool) func([]string) error {
-	all := f.BoolP("all", "a", false, "")
-	force := f.BoolP("force", "f", false, "")
-	timeout := f.IntP("timeout", "t", 0, "")
-	var stopped, removed string
-	if sandbox {
-		stopped = "Stopped sandbox "
-		removed = "Removed sandbox "
+// refuseLateFlags refuses a flag after an ID. The original takes it for another ID, and whether an unknown ID is an error
+// depends on the runtime.
+func refuseLateFlags(ids []string) error {
+	if at := slices.IndexFunc(ids, func(id string) bool { return strings.HasPrefix(id, "-") }); at >= 0 {
+		return unsupported("%s after an ID, where the original does not read flags", ids[at])
 	}
-	one := func(id string) error {
+	return nil
+}
+
+// stop implements the subcommand stop. Without --timeout, a container is killed at once.
+func (c Command) stop(f flags) func([]string) error {
+	all := withShort(f, f.Bool, "all", "a", false)
+	timeout := withShort(f, f.Int, "timeout", "t", 0)
+	return func(ids []string) error {
+		items, err := c.items(false)
+		switch {
+		case err != nil:
+			return err
+		case *all && len(ids) > 0:
+			return errors.New("cannot specify CONTAINER-ID(s) when using --all")
+		case !*all && len(ids) == 0:
+			return errors.New("you must specify at least one CONTAINER-ID or use --all")
+		}
+		for _, i := range items {
+			if *all && i.Running {
+				ids = append(ids, i.ID)
+			}
+		}
+		if len(ids) == 0 {
+			_, _ = fmt.Fprintln(c.Streams.Out, "No running containers found.")
+		}
+		return c.stopInTurn(false, ids, time.Duration(*timeout)*time.Second)
+	}
+}
+
+// stopSandboxes implements the subcommand stopp.
+func (c Command) stopSandboxes(ids []string) error {
+	if len(ids) == 0 {
+		return errHelp
+	}
+	return c.stopInTurn(true, ids, 0)
+}
+
+// stopInTurn stops containers or sandboxes, up to the first failure.
+func (c Command) stopInTurn(sandbox bool, ids []string, grace time.Duration) error {
+	if err := refuseLateFlags(ids); err != nil {
+		return err
+	}
+	for _, id := range ids {
 		found, err := c.find(sandbox, id)
 		if err != nil {
 			return err
 		}
-		if remove && found.Running && !*force {
-			return fmt.Errorf("%q is running, please stop it first", id)
+		if _, err := kubelet.Ask(c.Socket, kubelet.Request{Stop: found.ID, Grace: grace}); err != nil {
+			return err
 		}
-		if !remove || found.Running {
-			if _, err := kubelet.Ask(c.Socket, kubelet.Request{Stop: found.ID, Grace: time.Duration(*timeout) * time.Second}); err != nil {
-				return err
-			}
-			_, _ = fmt.Fprintln(c.Streams.Out, stopped+id)
+		c.printDone(sandbox, "Stopped", id)
+	}
+	return nil
+}
+
+func (c Command) printDone(sandbox bool, verb, id string) {
+	if sandbox {
+		id = verb + " sandbox " + id
+	}
+	_, _ = fmt.Fprintln(c.Streams.Out, id)
+}
+
+// remove implements the subcommands rm and rmp.
+func (c Command) remove(f flags, sandbox bool) func([]string) error {
+	all := withShort(f, f.Bool, "all", "a", false)
+	force := withShort(f, f.Bool, "force", "f", false)
+	one := func(id string) error {
+		found, err := c.find(sandbox, id)
+		switch {
+		case err != nil:
+		case found.Running && !*force:
+			err = fmt.Errorf("%q is running, please stop it first", id)
+		case found.Running:
+			err = c.stopInTurn(sandbox, []string{id}, 0)
 		}
-		if remove {
-			if _, err = kubelet.Ask(c.Socket, kubelet.Request{Remove: found.ID}); err == nil {
-				_, _ = fmt.Fprintln(c.Streams.Out, removed+id)
-			}
+		if err != nil {
+			return err
+		}
+		if _, err = kubelet.Ask(c.Socket, kubelet.Request{Remove: found.ID}); err == nil {
+			c.printDone(sandbox, "Removed", id)
 		}
 		return err
 	}
 	return func(ids []string) error {
 		items, err := c.items(sandbox)
-		if len(ids) == 0 && !*all && !remove && !sandbox { // without an ID, the real stopp, rm and rmp print their help and succeed
-			return errors.New("you must specify at least one CONTAINER-ID or use --all")
+		if err := errors.Join(err, refuseLateFlags(ids)); err != nil {
+			return err
 		}
-		for _, i := range items {
-			if *all && (remove || i.Running) {
+		if *all {
+			ids = nil
+			for _, i := range items {
 				ids = append(ids, i.ID)
 			}
+		} else if len(ids) == 0 {
+			return errHelp
 		}
 		for _, id := range ids {
 			err = errors.Join(err, one(id))
@@ -167,10 +264,15 @@ func (c Command) end(f *pflag.FlagSet, remove, sandbox bool) func([]string) erro
 }
 
 // logs prints a container's log. It goes to standard error, because etcd writes it there.
-func (c Command) logs(f *pflag.FlagSet) func([]string) error {
+func (c Command) logs(f flags) func([]string) error {
 	tail := f.Int("tail", -1, "")
 	return func(ids []string) error {
-		found, err := c.find(false, strings.Join(ids, " "))
+		if len(ids) == 0 {
+			return errors.New("ID cannot be empty")
+		} else if len(ids) > 1 {
+			return errHelp
+		}
+		found, err := c.find(false, ids[0])
 		if err != nil || !found.isEtcd() {
 			return err
 		}

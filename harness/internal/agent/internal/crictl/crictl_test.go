@@ -199,7 +199,7 @@ func TestDisabledKubeletAndBadManifestsAreReported(t *testing.T) {
 
 func TestListsAndLogs(t *testing.T) {
 	n := newNode(t, false)
-	n.Expect(n.crictl(0, "--runtime-endpoint unix:///any ps --name api")).To(MatchRegexp(
+	n.Expect(n.crictl(0, "--runtime-endpoint unix:///var/run/containerd/containerd.sock ps --name api")).To(MatchRegexp(
 		`^CONTAINER {11}IMAGE +CREATED +STATE +NAME +ATTEMPT +POD ID +POD +NAMESPACE\n\w{13} +\w{13} +.* ago +Running +kube-apiserver +0 +\w{13} +kube-apiserver-\S+ +kube-system\n$`))
 	n.Expect(n.crictl(0, "pods --state Ready --name api --label tier=control-plane")).To(MatchRegexp(
 		`^POD ID +CREATED +STATE +NAME +NAMESPACE +ATTEMPT +RUNTIME\n\w{13} +.* ago +Ready +kube-apiserver-\S+ +kube-system +0 +\(default\)\n$`))
@@ -220,8 +220,8 @@ func TestRemovalAndBadCommands(t *testing.T) {
 	n := newNode(t, false)
 	etcd, pod := n.crictl(0, "ps -q --name etcd"), n.crictl(0, "pods -q --name etcd")
 	for args, want := range map[string]string{
-		"": "has ps, pods", "rmi x": `unknown command "rmi"`, "ps --wide": "lacks this call", "inspect -o yaml": "lacks this call", "ps --state up": "should be one of", "ps --name (": "regexp",
-		"stop": "at least one", "stop nothing": "not found", "rm " + etcd: "stop it first", "rmp " + pod: "stop it first", "logs": "not found",
+		"rmi x": `unknown command "rmi"`, "ps --wide": "lacks this call", "inspect -o yaml": "lacks this call", "ps --state up": "should be one of", "ps --name (": "regexp",
+		"stop": "at least one", "stop nothing": "not found", "rm " + etcd: "stop it first", "rmp " + pod: "stop it first", "logs": "cannot be empty",
 	} {
 		n.Expect(n.crictl(1, args)).To(ContainSubstring(want))
 	}
@@ -232,4 +232,63 @@ func TestRemovalAndBadCommands(t *testing.T) {
 	n.Expect(n.crictl(0, "pods -q --state notready")).To(Equal(pod))
 	n.crictl(0, "rmp -fa")
 	n.Expect(n.crictl(0, "ps -aq") + n.crictl(0, "pods -q")).To(BeEmpty())
+}
+
+func TestACallThatTheOriginalRefusesHasNoEffect(t *testing.T) {
+	n := newNode(t, false)
+	etcd, pod := n.crictl(0, "ps -q --name etcd"), n.crictl(0, "pods -q --name etcd")
+	for args, want := range map[string]string{
+		"exec -it " + etcd + " etcdctl version":   "input is not a terminal",
+		"exec -i -t " + etcd + " etcdctl version": "input is not a terminal",
+		"exec --tty " + etcd + " etcdctl version": "tty=true must be specified with interactive=true",
+		"stop --all " + etcd:                      "cannot specify CONTAINER-ID(s) when using --all",
+		"stop nothing " + etcd:                    "not found",
+		"ps -a --all":                             "two forms of the same flag",
+		"ps --label a=b=c":                        "incorrectly specified label",
+
+		"stop --force " + etcd:          lacks,
+		"stop -t60 " + etcd:             lacks,
+		"stop " + etcd + " --timeout 5": lacks,
+		"rm " + etcd + " --force":       lacks,
+		"rm -f --timeout 5 " + etcd:     lacks,
+		"stopp --all":                   lacks,
+		"stopp -t 5 " + pod:             lacks,
+		"rmp -f -t 5 " + pod:            lacks,
+		"pods --all":                    lacks,
+		"ps -ojson":                     lacks,
+		"inspect " + etcd + " -o json":  lacks,
+		"pull --creds a:b etcd":         lacks,
+
+		"-r unix:///var/run/dockershim.sock stop " + etcd: lacks,
+		"--image-endpoint tcp://localhost:1 ps":           lacks,
+	} {
+		n.Expect(n.crictl(1, args)).To(ContainSubstring(want), args)
+	}
+	for _, args := range []string{"", "ps etcd", "pods etcd", "version 1", "logs " + etcd + " --tail 1", "exec " + etcd, "rm", "stopp"} {
+		n.Expect(n.crictl(0, args)).To(ContainSubstring("has ps, pods"), "the original only prints its help for %q", args)
+	}
+	n.Expect(n.crictl(0, "ps -q -name etcd")).To(Equal(etcd))
+
+	t.Setenv("CONTAINER_RUNTIME_ENDPOINT", "unix:///run/crio/crio.sock")
+	n.Expect(n.crictl(1, "ps")).To(ContainSubstring(lacks))
+}
+
+func TestExecAtATerminalHasOneOutputWithCarriageReturns(t *testing.T) {
+	n := newNode(t, false)
+	n.write("etcdctl", "#!/bin/sh\necho out; echo err >&2\n")
+	var out strings.Builder
+	streams := harness.Streams{Out: terminal{&out}}
+	streams.Err = streams.Out
+	n.Expect(container{root: n.dir, etcdDir: n.dir}.run(process{args: []string{"etcdctl"}, dir: "/", streams: streams})).To(Succeed())
+	n.Expect(out.String()).To(Equal("out\r\nerr\r\n"))
+}
+
+func TestTheNodesOwnEndpointWorksAndAnotherIsReported(t *testing.T) {
+	n := newNode(t, false)
+	n.write("crictl.yaml", "runtime-endpoint: unix:///run/crio/crio.sock\n")
+	reports := 0
+	c := Command{Socket: "socket", ConfigPath: "crictl.yaml", Streams: harness.Streams{Out: io.Discard, Err: io.Discard}, Unsupported: func() { reports++ }}
+	n.Expect(c.Run([]string{"-r", "unix:///var/run/crio/crio.sock", "ps"})).To(BeZero())
+	n.Expect(c.Run([]string{"-r", "unix:///run/k3s/containerd/containerd.sock", "ps"})).To(Equal(1))
+	n.Expect(reports).To(Equal(1))
 }

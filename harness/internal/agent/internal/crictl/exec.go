@@ -3,16 +3,16 @@
 package crictl
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/spf13/pflag"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
@@ -22,15 +22,12 @@ import (
 )
 
 // exec runs a program as if in etcd's container.
-func (c Command) exec(f *pflag.FlagSet) func([]string) error {
-	interactive := f.BoolP("interactive", "i", false, "")
-	f.BoolP("tty", "t", false, "")
+func (c Command) exec(f flags) func([]string) error {
+	interactive := withShort(f, f.Bool, "interactive", "i", false)
+	tty := withShort(f, f.Bool, "tty", "t", false)
 	return func(args []string) error {
-		if len(args) > 1 && args[1] == "--" {
-			args = slices.Delete(args, 1, 2)
-		}
 		if len(args) < 2 {
-			return errors.New("exec needs a CONTAINER-ID and a COMMAND")
+			return errHelp
 		}
 		found, err := c.find(false, args[0])
 		switch {
@@ -40,8 +37,16 @@ func (c Command) exec(f *pflag.FlagSet) func([]string) error {
 			return fmt.Errorf("execing command in container %s: container is in CONTAINER_EXITED state", args[0])
 		case !found.isEtcd():
 			return fmt.Errorf("container %s is only listed: firedrill runs no container but etcd's", found.Name)
+		case *tty && !*interactive: // see stream in cmd/crictl/exec.go
+			return fmt.Errorf("execing command in container %.13s: tty=true must be specified with interactive=true", args[0])
+		case *tty && !c.AtTerminal:
+			return fmt.Errorf("execing command in container %.13s: input is not a terminal", args[0])
 		}
 		streams := c.Streams
+		if *tty {
+			streams.Out = terminal{streams.Out}
+			streams.Err = streams.Out
+		}
 		if !*interactive {
 			streams.In = nil
 		}
@@ -51,6 +56,16 @@ func (c Command) exec(f *pflag.FlagSet) func([]string) error {
 		}
 		return nil
 	}
+}
+
+// terminal ends each line with a carriage return too, as the container's terminal does.
+type terminal struct{ out io.Writer }
+
+func (t terminal) Write(p []byte) (int, error) {
+	if _, err := t.out.Write(bytes.ReplaceAll(p, []byte("\n"), []byte("\r\n"))); err != nil {
+		return 0, err
+	}
+	return len(p), nil
 }
 
 // container simulates etcd's container. It runs commands on the host, but with the container's binaries, environment and paths.

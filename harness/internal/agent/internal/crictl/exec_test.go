@@ -35,6 +35,9 @@ func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 		{older, sh("test -r /var/lib/etcd/db; ! test -e /usr/bin/env && ! command -v cat"), "", `^<nil>`},
 		{older, sh("cp /etc/group /var/lib/etcd/copy"), "", `exit status 1: the Pod does not mount the host's /etc/group$`},
 		{older, []string{"sh"}, "etcdctl version\nexit 3\necho on\n", `^version\nexit status 3$`},
+		{older, []string{"sh", "-uc", "echo $UNSET; echo on"}, "", `^UNSET: unbound variable\nexit status 1$`},
+		{older, []string{"sh", "-o", "pipefail", "-c", "false | true"}, "", `^exit status 1$`},
+		{older, []string{"sh", "-Qc", "echo on"}, "", `^the drill's crictl is an imitation.* -Q$`},
 		{"ours/store:1", []string{"cat", "/var/lib/etcd/db"}, "", `^data\n<nil>`},
 	} {
 		g, dir := NewWithT(t), t.TempDir()

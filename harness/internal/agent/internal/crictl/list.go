@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/docker/go-units"
-	"github.com/spf13/pflag"
 )
 
 // shortID is the length of an ID in a table.
@@ -61,35 +60,43 @@ func (i item) object() object {
 }
 
 // list implements the subcommands ps and pods.
-func (c Command) list(f *pflag.FlagSet, sandboxes bool) func([]string) error {
-	all := f.BoolP("all", "a", false, "")
-	quiet := f.BoolP("quiet", "q", false, "")
-	state := f.StringP("state", "s", "", "")
-	output := f.StringP("output", "o", "table", "")
+func (c Command) list(f flags, sandboxes bool) func([]string) error {
+	all := new(true)
+	if !sandboxes {
+		all = withShort(f, f.Bool, "all", "a", false)
+	}
+	quiet := withShort(f, f.Bool, "quiet", "q", false)
+	state := withShort(f, f.String, "state", "s", "")
+	output := withShort(f, f.String, "output", "o", "table")
 	name := f.String("name", "", "")
 	namespace := f.String("namespace", "", "")
-	labels := f.StringToString("label", nil, "")
+	selected := f.labels()
 	key := "containers"
 	states := []string{"created", "running", "exited", "unknown"}
 	if sandboxes {
 		key = "items"
 		states = []string{"ready", "notready"}
 	}
-	return func([]string) error {
+	return func(operands []string) error {
+		if len(operands) > 0 {
+			return errHelp
+		}
 		if *state != "" && !slices.Contains(states, strings.ToLower(*state)) {
 			return fmt.Errorf("--state should be one of %s", strings.Join(states, ", "))
 		}
 		names, badName := regexp.Compile(*name)
 		namespaces, badNamespace := regexp.Compile(*namespace)
+		labels, badLabel := selected()
 		items, err := c.items(sandboxes)
-		if err := errors.Join(err, badName, badNamespace); err != nil {
+		if err := errors.Join(err, badName, badNamespace, badLabel); err != nil {
 			return err
 		}
 		items = slices.DeleteFunc(items, func(i item) bool {
 			short, _ := i.state()
-			listed := strings.EqualFold(short, *state) || (*state == "" && (i.Running || *all || sandboxes))
-			for label, value := range *labels {
-				listed = listed && i.labels()[label] == value
+			listed := strings.EqualFold(short, *state) || (*state == "" && (i.Running || *all))
+			for label, value := range labels {
+				has, ok := i.labels()[label]
+				listed = listed && ok && has == value
 			}
 			return !listed || !names.MatchString(i.Name) || !namespaces.MatchString(i.in.Pod.Namespace)
 		})
@@ -103,7 +110,7 @@ func (c Command) list(f *pflag.FlagSet, sandboxes bool) func([]string) error {
 			}
 			return c.printJSON(object{key: objects})
 		}
-		return fmt.Errorf("%s: --output %s; it has table and json", lacks, *output)
+		return unsupported("--output %s; it has table and json", *output)
 	}
 }
 
@@ -133,13 +140,16 @@ func (c Command) printTable(items []item, sandboxes, quiet bool) error {
 	return table.Flush()
 }
 
-func (c Command) inspect(f *pflag.FlagSet) func([]string) error {
-	output := f.StringP("output", "o", "json", "")
+func (c Command) inspect(f flags) func([]string) error {
+	output := withShort(f, f.String, "output", "o", "json")
 	return func(ids []string) error {
 		if *output != "json" {
-			return fmt.Errorf("%s: --output %s; it has json", lacks, *output)
+			return unsupported("--output %s; it has json", *output)
 		}
-		found, err := c.find(false, strings.Join(ids, " "))
+		if len(ids) != 1 {
+			return unsupported("inspect with anything but one ID after its flags")
+		}
+		found, err := c.find(false, ids[0])
 		if err != nil {
 			return err
 		}
@@ -150,7 +160,10 @@ func (c Command) inspect(f *pflag.FlagSet) func([]string) error {
 }
 
 // version prints the runtime's version. Like the real crictl, it fails while containerd is stopped.
-func (c Command) version([]string) error {
+func (c Command) version(operands []string) error {
+	if len(operands) > 0 {
+		return errHelp
+	}
 	_, err := c.items(true)
 	if err == nil {
 		_, err = fmt.Fprint(c.Streams.Out, "Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  v2.0.0-firedrill\nRuntimeApiVersion:  v1\n")

@@ -25,6 +25,9 @@ import (
 // shell simulates the image's sh with a built-in interpreter, because the host's shell would see the host's programs and paths.
 func (c container) shell(p process) error {
 	script := etcdstart.ScriptOf(p.args[1:])
+	if script.Ignored != nil {
+		return unsupported("sh %s", strings.Join(script.Ignored, " "))
+	}
 	var source io.Reader = strings.NewReader(script.Text)
 	switch {
 	case script.File != "":
