@@ -12,6 +12,11 @@
 //   - Wrappers such as `sudo`, `timeout`, `nice`, `ssh HOST` and `kubectl exec` do not affect the classification.
 //   - A loop or an `if` is one line. The lowest row of the manual's table that matches one of its commands applies.
 //
+// # Changes that do not run
+//
+// A line that starts with a known change is listed if it does not run, whatever surrounds it: a template's tags, HTML, a block of
+// another language, or prose. Only an annotation or --section says that it is no step.
+//
 // # Waiting for etcd
 //
 // `systemctl start etcd` can wait for a quorum. If a runbook starts etcd on one host after another, firedrill therefore moves on

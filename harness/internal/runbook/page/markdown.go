@@ -63,16 +63,17 @@ type reader struct {
 	source   []byte
 	blocks   []block
 	headings []heading
-	next     marks // the pending annotations for the next block
-	newlines []int // their offsets in the source
+	next     marks  // the pending annotations for the next block
+	comments []span // the HTML comments
+	newlines []int  // their offsets in the source
 }
 
-func read(name string, source []byte) ([]block, []heading, error) {
+func read(name string, source []byte) (*reader, error) {
 	switch {
 	case len(source) > maxBytes:
-		return nil, nil, fmt.Errorf("%s is larger than %s, the limit for a Markdown runbook", name, words.Bytes(maxBytes))
+		return nil, fmt.Errorf("%s is larger than %s, the limit for a Markdown runbook", name, words.Bytes(maxBytes))
 	case bytes.IndexByte(source, 0) >= 0:
-		return nil, nil, hint.Add(fmt.Errorf("%s is not text: it has NUL bytes", name), "save it as UTF-8")
+		return nil, hint.Add(fmt.Errorf("%s is not text: it has NUL bytes", name), "save it as UTF-8")
 	}
 	page := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(source), "\ufeff")) + "\n"
 	if strings.EqualFold(path.Ext(name), ".mdx") {
@@ -94,7 +95,7 @@ func read(name string, source []byte) ([]block, []heading, error) {
 	if err == nil {
 		err = r.checkNoPendingMark()
 	}
-	return r.blocks, r.headings, err
+	return &r, err
 }
 
 func (r *reader) visit(node ast.Node) error {
@@ -215,6 +216,7 @@ func (r *reader) html(line int, html string) error {
 	for _, at := range comment.FindAllStringSubmatchIndex(html, -1) {
 		body := html[at[2]:at[3]]
 		line := line + strings.Count(html[:at[0]], "\n")
+		r.comments = append(r.comments, span{line, line + strings.Count(body, "\n") + 1})
 		if !markStart.MatchString(body) {
 			continue
 		}

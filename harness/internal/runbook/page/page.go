@@ -46,6 +46,8 @@ type Member struct {
 type Page struct {
 	Steps   []Step
 	Omitted []Excerpt
+	// Strays are the lines of Omitted that start with a change, and that no annotation or section excludes. They may be steps.
+	Strays  []Excerpt
 	Refusal error // why it cannot run without Flags
 
 	Flags        []Flag
@@ -104,11 +106,11 @@ type Excerpt struct {
 
 // parseOnce parses a runbook with one set of flags. It collects errors that a flag may fix in p.refusals, and continues.
 func parseOnce(name string, source []byte, o Options) (p Page, err error) {
-	blocks, headings, err := read(name, source)
+	document, err := read(name, source)
 	if err != nil {
 		return Page{}, err
 	}
-	blocks, outside, err := inSections(name, blocks, headings, o.Sections)
+	blocks, outside, err := inSections(name, document.blocks, document.headings, o.Sections)
 	if err != nil {
 		return Page{}, hint.ForOptions(err, "section")
 	}
@@ -134,6 +136,7 @@ func parseOnce(name string, source []byte, o Options) (p Page, err error) {
 		p.proposeForLines(lines)
 		typed = append(typed, lines)
 	}
+	p.listStrays(document, o.Sections, blocks, typed)
 	p.applyPauses(pausesIn(blocks, typed), o.FollowText)
 	var logins []Excerpt
 	if p.Steps, logins, err = typeAll(name, typed, o); err != nil {

@@ -78,17 +78,17 @@ func callsOf(b block) []shellscan.Call {
 	return callsIn(textOf(lines))
 }
 
-// proposePrompt warns about a comment that looks like a command after a root prompt. A subcommand, a flag or a path
-// distinguishes a command from a sentence such as "find the member".
+// hasShapeOfCommand reports whether a subcommand, a flag or a path distinguishes a call from a sentence such as "find the member".
+func hasShapeOfCommand(c shellscan.Call) bool {
+	isFlagOrPath := func(arg string) bool { return strings.HasPrefix(arg, "-") || strings.Contains(arg, "/") }
+	hasSubcommand := c.Subcommand != "" && (c.Action != shellscan.Other || strings.Contains(c.Subcommand, "-"))
+	return hasSubcommand || c.Is(shellscan.Moves, shellscan.Removes, shellscan.ChangesOwner) || slices.ContainsFunc(c.Args[:min(2, len(c.Args))], isFlagOrPath)
+}
+
+// proposePrompt warns about a comment that looks like a command after a root prompt.
 func (p *Page) proposePrompt(number int, text string) {
 	comment, ok := strings.CutPrefix(text, "# ")
-	if !ok || !isKnownCommand(comment) {
-		return
-	}
-	isFlagOrPath := func(arg string) bool { return strings.HasPrefix(arg, "-") || strings.Contains(arg, "/") }
-	c := callsIn(comment)[0]
-	isNoSentence := (c.Subcommand != "" && c.Action != shellscan.Other) || c.Is(shellscan.Moves, shellscan.Removes, shellscan.ChangesOwner)
-	if isNoSentence || slices.ContainsFunc(c.Args[:2], isFlagOrPath) {
+	if ok && isKnownCommand(comment) && hasShapeOfCommand(callsIn(comment)[0]) {
 		p.propose(number, "comments do not run:", text, `if "# " is a prompt, put <!-- firedrill: prompt=# --> before the block`)
 	}
 }

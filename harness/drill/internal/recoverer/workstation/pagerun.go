@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
@@ -84,6 +85,7 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 	for _, o := range d.page.Parsed.Omitted {
 		p.record.Omitted = append(p.record.Omitted, d.pagePart(o))
 	}
+	d.recordStrays(r.procedure.Recorder)
 	var open terminals
 	for i, step := range d.page.Parsed.Steps {
 		if !open.awaitBefore(i, d.page.Hosts[i]) {
@@ -105,6 +107,22 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 	open.crew.Wait()
 	r.procedure.Recorder.SetPage(p.record)
 }
+
+// recordStrays records the changes on the page that do not run. Their effects are unknown, so they can explain any failure.
+func (d pageDriver) recordStrays(recorder *record.Recorder) {
+	var places []string
+	for _, stray := range d.page.Parsed.Strays {
+		places = append(places, location.Format(d.runbook.Name, stray.Line))
+	}
+	if len(places) == 0 {
+		return
+	}
+	where := words.Few(places, maxNamedStrays, len(places))
+	recorder.AddAssumption("no step at %s, which did not run", where)
+	recorder.AddLimitation(harness.Limitation{Reason: "the drill did not run the command at " + where + "; " + page.StrayRemedy})
+}
+
+const maxNamedStrays = 5
 
 func (d pageDriver) pagePart(e page.Excerpt) harness.PagePart {
 	return harness.PagePart{Place: location.Format(d.runbook.Name, e.Line), Text: e.Text, Reason: e.Reason}
