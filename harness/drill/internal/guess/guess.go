@@ -50,6 +50,8 @@ func (r Recorder) Take(ctx context.Context, report realstep.Step) (rest realstep
 	case realstep.GuessedImage:
 		recorder.Output.LearnFact(report.Title)
 		recorder.AddAssumption("your nodes can pull %s", recorder.Output.Text(report.Title))
+	case realstep.GuessedVersion:
+		recorder.AddAssumption("%s", report.Title)
 	case realstep.GuessedName:
 		if !r.takeName(ctx, report.Title, path.Base(report.Key)) && report.Key != "" {
 			report.Kind = realstep.Unreached

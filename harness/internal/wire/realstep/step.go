@@ -64,7 +64,8 @@ const (
 	// These kinds report the use of something that the drill supplies, and that the user's machines may lack. Title names it.
 	GuessedName    Kind = "guessed-name" // a host's name under another domain; the other fields are as for Unreached
 	GuessedUtility Kind = "guessed-utility"
-	GuessedImage   Kind = "guessed-image" // a pull has succeeded without a registry
+	GuessedImage   Kind = "guessed-image"   // a pull has succeeded without a registry
+	GuessedVersion Kind = "guessed-version" // Title is a tool's name and its version
 
 	// Call reports that a program that can stop etcd is about to run. Key is its name, and Command its arguments.
 	Call Kind = "call"

@@ -57,6 +57,20 @@ func (p *Provider) recordMissingAuth() {
 	}
 }
 
+// recordDockerVersion records the version of the hosts' Docker. They have one only if etcd, the runbook or the backup job uses it.
+func (p *Provider) recordDockerVersion(ctx context.Context) error {
+	if p.layout.Dockerd == nil {
+		return nil
+	}
+	out, err := p.site.Hosts.WithOthers()[0].Run(ctx, "/usr/sbin/dockerd --version")
+	if err != nil {
+		return err
+	}
+	version, _, _ := strings.Cut(strings.TrimPrefix(out.Stdout, "Docker version "), ",")
+	p.site.Recorder.AddAssumption("Docker %s", strings.TrimSpace(version))
+	return nil
+}
+
 // assumeOfSetup records an assumption that also applies to a second drill on these hosts.
 func (p *Provider) assumeOfSetup(text string) {
 	p.setupAssumptions.Store(text, true)

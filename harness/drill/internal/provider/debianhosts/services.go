@@ -44,6 +44,9 @@ func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 // BeforeStrike replaces the services that did not keep running with stubs, so that all services are running before the fault.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
 	p.recordMissingAuth()
+	if err := p.recordDockerVersion(ctx); err != nil {
+		return err
+	}
 	if err := p.rememberKubernetesFiles(ctx); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import socket
 
 from ansible import context
 from ansible.plugins.callback import CallbackBase
+from ansible.release import __version__
 
 SOCKET = "/run/firedrill/bastion.sock"
 COMMAND_MODULES = ("command", "shell", "raw")
@@ -74,6 +75,10 @@ def needs_other_distribution(task, said):
     if "first_found" in message:
         return DISTRIBUTION_FACT.search(str(task.get_ds()))
     return NO_VARIANT.search(message)
+
+
+# The command `ansible` imports this plugin, but does not start it.
+call("guessed-version", "", "", "", "ansible-core " + __version__, "")
 
 
 class CallbackModule(CallbackBase):
