@@ -21,6 +21,7 @@ func projectCases() []drillCase {
 		expect: func(report reports.Report) {
 			expectHeld(report)
 			Expect(report.Lacks).To(BeEmpty())
+			Expect(report.Assumed).To(ContainElement(HavePrefix("ansible-core 2.")))
 			Expect(json.Marshal(report)).To(ContainSubstring(`plays for workers, proxies, because no host matches."`))
 		},
 	}}

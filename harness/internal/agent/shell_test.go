@@ -24,7 +24,7 @@ func TestScripts(t *testing.T) {
 		{"errexit", "set -e; false; echo not reached", 1, "", ""},
 		{"failure in the middle", "false; echo reached", 0, "reached\n", ""},
 		{"syntax error", "if true; then", 2, "", "sh:1:"},
-		{"umask would not reach programs", "umask 077", 127, "", "umask"},
+		{"umask would not reach programs", "umask 077", 2, "", "umask"},
 		{"bash is not sh", "a=(1 2)", 2, "", "sh:1:"},
 		{"unknown command", "frobnicate --now", 127, "", "sh: frobnicate: not found"},
 		{"not a program", "touch /tmp/x; chmod 755 /tmp/x; echo '\x01\x02' > /tmp/x; /tmp/x", 126, "", "sh: /tmp/x: exec format error"},

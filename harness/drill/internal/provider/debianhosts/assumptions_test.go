@@ -70,3 +70,18 @@ func TestNoAuthenticationIsAssumedUnlessItIsEnabled(t *testing.T) {
 		}
 	}
 }
+
+func TestTheVersionOfTheHostsDockerIsAssumed(t *testing.T) {
+	g := NewWithT(t)
+	h := sitetest.New("m1")
+	h.Answers = func(string) (harness.Output, error) {
+		return harness.Output{Stdout: "Docker version 20.10.24+dfsg1, build 5d6db84\n"}, nil
+	}
+	p := New(sitetest.Build(t, 0, h).Site, &layout.Cluster{})
+	g.Expect(p.recordDockerVersion(t.Context())).To(Succeed())
+	g.Expect(p.site.Recorder.Evidence().Assumptions).To(BeEmpty())
+
+	p.layout.Dockerd = &layout.Dockerd{}
+	g.Expect(p.recordDockerVersion(t.Context())).To(Succeed())
+	g.Expect(p.site.Recorder.Evidence().Assumptions).To(ConsistOf("Docker 20.10.24+dfsg1"))
+}

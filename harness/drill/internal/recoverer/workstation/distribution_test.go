@@ -15,6 +15,8 @@ const playTasks = `
 import sys
 from unittest.mock import Mock
 sys.modules["ansible"] = sys.modules["ansible.plugins.callback"] = Mock(CallbackBase=object)
+sys.modules["ansible.release"] = Mock(__version__="2.99.1")
+sys.modules["socket"] = Mock(**{"socket().connect.side_effect": OSError})
 exec(sys.argv[1])
 call = lambda *report: print(report[-1])
 plugin = CallbackModule()

@@ -32,5 +32,5 @@
 //   - such a probe with `HTTPS`, if etcd requires client certificates
 //
 // A host sends no probes. It does not simulate resources, security contexts, `valueFrom`, init containers or other Pods: those
-// count as missing dependencies. It ignores `image`, and always runs its own etcd.
+// count as missing dependencies. It ignores `image`, and always runs its own etcd. It reads none of the kubelet's own settings.
 package kubelet
