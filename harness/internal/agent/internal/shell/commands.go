@@ -122,7 +122,8 @@ func sleep(ctx context.Context, c call) error {
 	for _, arg := range c.args {
 		number, unit := arg, "s"
 		if strings.ContainsAny(arg[max(0, len(arg)-1):], "smh") {
-			number, unit = arg[:len(arg)-1], arg[len(arg)-1:]
+			number = arg[:len(arg)-1]
+			unit = arg[len(arg)-1:]
 		}
 		if _, err := strconv.ParseFloat(strings.TrimSuffix(number, "d"), 64); err != nil || strings.HasPrefix(arg, "-") {
 			return usageError(fmt.Sprintf("%q is not a time", arg))

@@ -261,7 +261,8 @@ type copyOptions struct {
 }
 
 func (c call) copyTree(ctx context.Context, source, target string, how copyOptions) error {
-	from, to := c.path(source), c.path(target)
+	from := c.path(source)
+	to := c.path(target)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -295,7 +296,8 @@ func (c call) copyTree(ctx context.Context, source, target string, how copyOptio
 }
 
 func (c call) copyDir(ctx context.Context, source, target string, info fs.FileInfo, how copyOptions) error {
-	from, to := c.path(source), c.path(target)
+	from := c.path(source)
+	to := c.path(target)
 	if !how.tree {
 		return fmt.Errorf("%s is a directory, and -r was not given", from)
 	}

@@ -114,7 +114,8 @@ func (c call) list(entries []entry, set flags) error {
 // long returns the fields of ls -l, without aligning them.
 func (e entry) long() string {
 	const halfYear = 4383 * time.Hour
-	owner, group := fmt.Sprint(e.stat().Uid), fmt.Sprint(e.stat().Gid)
+	owner := fmt.Sprint(e.stat().Uid)
+	group := fmt.Sprint(e.stat().Gid)
 	if u, err := user.LookupId(owner); err == nil {
 		owner = u.Username
 	}

@@ -15,7 +15,7 @@ const wgetUsage = unsupportedError("other calls than: wget -qO- http://URL")
 
 // getURL is wget -qO- URL, without TLS.
 func getURL(ctx context.Context, c call) error {
-	if len(c.args) != 2 || !slices.Contains([]string{"-qO-", "-O-"}, c.args[0]) || !strings.HasPrefix(c.args[1], "http://") {
+	if len(c.args) != 2 || !slices.Contains([]string{"-qO-", "-O-"}, c.args[0]) || !strings.Contains(c.args[1], "://") {
 		return wgetUsage
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.args[1], http.NoBody)
