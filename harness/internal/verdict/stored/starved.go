@@ -65,7 +65,7 @@ func firstStarved(ev *harness.Evidence) (at time.Duration) {
 	if reason, began := starvedStep(ev); reason != "" {
 		return began
 	}
-	for _, step := range ev.Steps {
+	for _, step := range commandsOf(ev) {
 		if step.By != "" && traced.Works(harness.TracedCommand{Text: step.Command}) {
 			at = max(at, step.At)
 		}
@@ -93,7 +93,7 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 	machine := machineInRecovery(ev)
 	type call struct{ host, command, input string }
 	succeeded := map[call]bool{}
-	for _, step := range slices.Backward(ev.Steps) {
+	for _, step := range slices.Backward(commandsOf(ev)) {
 		c := call{step.Host, step.Command, step.Input}
 		if !hasFailed(step) {
 			succeeded[c] = true
@@ -106,7 +106,7 @@ func starvedStep(ev *harness.Evidence) (first string, began time.Duration) {
 		if !isManual || !isFinalFailure || isToleratedRead {
 			continue
 		}
-		if !mayHaveTimedOut(step) || lackedQuorum(ev, step.At) || askedOnlyLostMembers(ev, step) {
+		if !mayHaveTimedOut(ev, step) || lackedQuorum(ev, step.At) || askedOnlyLostMembers(ev, step) {
 			continue
 		}
 		if reason := delay.StarvedAtTheEnd(machine, step.At, step.At+step.Took); reason != "" {
@@ -145,7 +145,7 @@ func starvedFailure(ev *harness.Evidence) string {
 	failure := *ev.Procedure.Failure
 	timedOut := delay.IsTimeout(failure.ExitCode, failure.Output)
 	// An overloaded host may run a command after the runbook has stopped waiting for it.
-	steps := slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
+	steps := slices.DeleteFunc(commandsOf(ev), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
 
 	// An ssh that times out before it reaches its host leaves no step.
 	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
@@ -160,7 +160,7 @@ func starvedFailure(ev *harness.Evidence) string {
 		}
 		began = step.At
 		ended = step.At + step.Took
-		timedOut = timedOut || mayHaveTimedOut(step)
+		timedOut = timedOut || mayHaveTimedOut(ev, step)
 	}
 	switch {
 	case strings.Contains(failure.Output, sudoTimeout) && delay.Between(ev.Machine, began, ended).ExplainsOverrun(0):
@@ -202,10 +202,28 @@ func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
 }
 
 // mayHaveTimedOut reports whether a failed step ends with the status or the message of a timeout. A step that took as long as
-// a timeout also counts, if it was silent or was killed.
-func mayHaveTimedOut(step harness.StepRecord) bool {
+// a timeout also counts, if it was silent or was killed, unless it only passes on the failure of a step that it ran.
+func mayHaveTimedOut(ev *harness.Evidence, step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
 	reportsTimeout := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
 	looksLikeTimeout := (printed == "" || step.ExitUnknown) && step.Took >= minTimeout
-	return hasFailed(step) && (reportsTimeout || looksLikeTimeout)
+	return hasFailed(step) && (reportsTimeout || (looksLikeTimeout && !passesOnFailure(ev, step)))
+}
+
+// passesOnFailure reports whether a step, such as the call of a script, ended with the status of the last step within it.
+func passesOnFailure(ev *harness.Evidence, outer harness.StepRecord) bool {
+	var last harness.StepRecord
+	for _, s := range ev.Steps {
+		isWithin := s.Host == outer.Host && s.At > outer.At && s.At+s.Took <= outer.At+outer.Took
+		if isWithin && s.At > last.At {
+			last = s
+		}
+	}
+	return last.Output.ExitCode != 0 && last.Output.ExitCode == outer.Output.ExitCode && !last.Tolerated
+}
+
+// commandsOf returns the steps without the blocks of Markdown runbooks. A block has no output of its own and lasts as long as all
+// of its commands, so any failure in it would look like a timeout.
+func commandsOf(ev *harness.Evidence) []harness.StepRecord {
+	return slices.DeleteFunc(slices.Clone(ev.Steps), func(s harness.StepRecord) bool { return s.Kind == harness.StepBlock })
 }

@@ -350,3 +350,32 @@ func TestAnExitIsAboutTheLastWorkOnItsHost(t *testing.T) {
 		}
 	}
 }
+
+func TestOverloadJudgesTheFailedCommandAndNotWhatSurroundsIt(t *testing.T) {
+	const mistake = `Error: required flag(s) "data-dir" not set`
+	surrounded := func(kind harness.StepKind, ev *harness.Evidence) *harness.Evidence {
+		ev.Steps = append(ev.Steps, harness.StepRecord{
+			Number: 1, Kind: kind, By: "r.sh", Command: "./restore", At: time.Second, Took: time.Minute, Output: harness.Output{ExitCode: 1},
+		})
+		return ev
+	}
+	onWorkstation := failedWith(mistake, stalled(30, 61))
+	onWorkstation.Steps = nil
+	for name, c := range map[string]struct {
+		ev   *harness.Evidence
+		want bool
+	}{
+		"a mistake in a block":                 {surrounded(harness.StepBlock, failedWith(mistake, stalled(30, 61))), false},
+		"a mistake in a block, without a step": {surrounded(harness.StepBlock, onWorkstation), false},
+		"a mistake and an exit in a block":     {surrounded(harness.StepBlock, gaveUp(failedWith(mistake, stalled(30, 61)))), false},
+		"a quick, silent test in a block":      {surrounded(harness.StepBlock, brief(failedWith("", stalled(30, 61)))), false},
+		"a mistake in a called script":         {surrounded(harness.StepCommand, failedWith(mistake, stalled(30, 61))), false},
+		"a timeout in a block":                 {surrounded(harness.StepBlock, failedWith(deadline, stalled(30, 61))), true},
+		"a timeout and an exit in a block":     {surrounded(harness.StepBlock, gaveUp(failedWith(deadline, stalled(30, 61)))), true},
+		"a timeout in a called script":         {surrounded(harness.StepCommand, failedWith(deadline, stalled(30, 61))), true},
+	} {
+		if got := WasHindered(c.ev); got != c.want {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
