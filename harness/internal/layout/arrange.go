@@ -20,14 +20,6 @@ func (n *node) peers() (names []string) {
 	return names
 }
 
-// entry returns the node as an initial cluster lists it.
-func (n *node) entry() string { return n.Name + "=" + n.PeerURL }
-
-// lists reports whether the node's initial cluster has another node with its present peer URL.
-func (n *node) lists(other *node) bool {
-	return slices.Contains(n.config.List("initial-cluster"), other.entry())
-}
-
 // arrange checks that the nodes are one cluster, orders them, and names their hosts.
 func arrange(nodes, others []*node) error {
 	nameHosts(nodes, others) // done first, because a dry run continues after an error
@@ -37,11 +29,16 @@ func arrange(nodes, others []*node) error {
 	if err := checkMembers(nodes); err != nil {
 		return err
 	}
+	for _, n := range nodes {
+		n.learnListedHost(slices.Concat(nodes, others))
+	}
 	founder, initial, err := initialCluster(nodes)
 	if err != nil {
 		return err
 	}
-	position := func(n *node) int { return slices.Index(strings.Split(initial, ","), n.entry()) }
+	position := func(n *node) int {
+		return slices.IndexFunc(strings.Split(initial, ","), func(entry string) bool { return strings.HasPrefix(entry, n.Name+"=") })
+	}
 	slices.SortStableFunc(nodes, func(a, b *node) int { return position(a) - position(b) })
 	// If the user calls a host m2, the drill must also call it m2, so move it to that position.
 	for i := range nodes {
@@ -92,6 +89,11 @@ func prepareBootstrap(nodes []*node, founder *node, initial string) {
 			}
 		}
 	}
+	for _, n := range nodes {
+		if urls := n.peerURLs(); !slices.Equal(urls, n.config.List(advertisedPeerURLs)) {
+			n.Birth = append(n.Birth, advertisedPeerURLs+"="+strings.Join(urls, ","))
+		}
+	}
 }
 
 // checkMembers checks the name and the peer URL of each node.
@@ -101,10 +103,8 @@ func checkMembers(nodes []*node) error {
 		switch {
 		case slices.ContainsFunc(nodes[:i], func(other *node) bool { return other.Name == n.Name }):
 			errs = append(errs, n.errorf("name", "two nodes have the member name %s", n.Name))
-		case slices.Contains(n.peers(), n.Name) && !n.lists(n):
-			errs = append(errs, n.errorf("initial-cluster", "the initial cluster lacks %s, which %s advertises", n.entry(), n.Hostname))
 		case len(nodes) > 1 && (strings.Contains(n.PeerURL, "//localhost:") || strings.Contains(n.PeerURL, "//127.")):
-			errs = append(errs, n.errorf("initial-advertise-peer-urls", "the other members cannot reach %s at %s", n.Name, n.PeerURL))
+			errs = append(errs, n.errorf(advertisedPeerURLs, "the other members cannot reach %s at %s", n.Name, n.PeerURL))
 		}
 	}
 	return errors.Join(errs...)
@@ -113,14 +113,14 @@ func checkMembers(nodes []*node) error {
 // initialCluster returns the initial-cluster value that bootstraps the cluster, and the node whose cluster token all nodes use.
 //
 // It is possible that no node has the correct list, because etcd ignores the setting once it has data. `kubeadm upgrade` lists
-// only the node itself, and a node that joined before an old member left lists both.
+// only the node itself, a node that joined before an old member left lists both, and `member update` leaves an old URL there.
 func initialCluster(nodes []*node) (founder *node, initial string, err error) {
 	var entries []string
 	for _, n := range nodes {
 		if len(n.peers()) == len(nodes) && !slices.ContainsFunc(nodes, func(other *node) bool { return !n.lists(other) }) {
 			return n, n.config.Get("initial-cluster"), nil
 		}
-		for _, url := range n.config.List("initial-advertise-peer-urls") {
+		for _, url := range n.peerURLs() {
 			entries = append(entries, n.Name+"="+url)
 		}
 	}

@@ -28,9 +28,10 @@ func (n *node) read(given settings) error {
 
 	n.isRead = true
 	n.noteIgnoredSettings()
+	ofNetwork := n.readNetwork()
 	ofFlags := n.readFlags()
 	n.findMountPoints(given)
-	return errors.Join(ofFlags, n.readNetwork(), n.readCertificates(given), n.runner.finish())
+	return errors.Join(ofFlags, ofNetwork, n.readCertificates(given), n.runner.finish())
 }
 
 // noteIgnoredSettings notes the settings that have no effect because etcd reads a configuration file.
@@ -48,8 +49,8 @@ func (n *node) refusal(name, value string) string {
 	case slices.Contains([]string{"discovery", "discovery-srv", "discovery-endpoints"}, name) && value != "":
 		return "is not supported in a drill: the members must be listed in initial-cluster"
 	case name == "force-new-cluster" && n.config.Bool(name):
-		return "is not supported in a drill: the members would not form a cluster"
-	case name == "auto-tls" && n.config.Bool(name) && n.config.Get("cert-file") == "" && strings.Contains(n.config.Get("listen-client-urls"), "https:"):
+		return "is not supported in a drill: every start of etcd would begin a new cluster"
+	case name == "auto-tls" && n.config.Bool(name) && n.config.Get("cert-file") == "" && strings.HasPrefix(n.ClientURL, "https:"):
 		return "is not supported in a drill: clients cannot verify its certificates"
 	case name == "auth-token" && strings.Contains(value, "priv-key="):
 		return "is not supported in a drill: its private key is not copied"
@@ -88,12 +89,14 @@ func (n *node) readFlags() error {
 func (n *node) readNetwork() error {
 	var errs []error
 	read := func(setting string) string {
-		first, err := n.readURLs(setting)
+		first, err := n.readURLs(setting, n.config.List(setting))
 		errs = append(errs, err)
 		return first
 	}
 
-	n.PeerURL = read("initial-advertise-peer-urls")
+	var err error
+	n.PeerURL, err = n.readURLs(advertisedPeerURLs, n.peerURLs())
+	errs = append(errs, err)
 	n.ClientURL = read("advertise-client-urls")
 	for _, setting := range []string{"listen-peer-urls", "listen-client-urls", "listen-client-http-urls", "listen-metrics-urls"} {
 		read(setting)
@@ -102,11 +105,11 @@ func (n *node) readNetwork() error {
 }
 
 // readURLs returns a setting's first URL that is not local, or else its first. A later one may name a load balancer.
-func (n *node) readURLs(setting string) (string, error) {
+func (n *node) readURLs(setting string, urls []string) (string, error) {
 	var local, remote, ipv6 string
-	for _, text := range n.config.List(setting) {
+	for _, text := range urls {
 		u, err := url.Parse(text)
-		if err == nil && strings.HasPrefix(u.Scheme, "unix") && strings.HasPrefix(setting, "listen-") {
+		if err == nil && strings.HasPrefix(u.Scheme, "unix") {
 			continue
 		}
 		if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
@@ -124,7 +127,7 @@ func (n *node) readURLs(setting string) (string, error) {
 			if remote == "" && !n.isNamed(host) {
 				n.Aliases = append(n.Aliases, host)
 			}
-		case ip.Is6() && ip.IsGlobalUnicast() && setting != "initial-advertise-peer-urls":
+		case ip.Is6() && ip.IsGlobalUnicast() && setting != advertisedPeerURLs:
 			ipv6 = host
 			if !slices.Contains(n.IPv6, ip) {
 				n.IPv6 = append(n.IPv6, ip)
@@ -141,6 +144,9 @@ func (n *node) readURLs(setting string) (string, error) {
 	}
 	if ipv6 != "" && remote == "" && setting == "advertise-client-urls" {
 		return "", n.errorf(setting, "%q is not an IPv4 address; a drill's clients also require an IPv4 URL", ipv6)
+	}
+	if remote == "" && local == "" && len(urls) > 0 && !strings.HasPrefix(setting, "listen-") {
+		return "", n.errorf(setting, "%s has no http or https URL, which a drill requires", setting)
 	}
 	return cmp.Or(remote, local), nil
 }

@@ -78,7 +78,8 @@ func (h hostComparison) compareEntryField(f entryField) decision {
 
 	for _, other := range h.all.members {
 		listed := f.listed(h.node.entryIn(other.peers))
-		if listed != nil && !slices.Equal(listed, onNode) && !slices.Equal(listed, inCopy) {
+		isAsBootstrapped := f.flag == "initial-advertise-peer-urls" && slices.Equal(listed, items(h.copied.Member.ListedPeerURLs()...))
+		if listed != nil && !isAsBootstrapped && !slices.Equal(listed, onNode) && !slices.Equal(listed, inCopy) {
 			h.all.differ(h.finding("etcd lists the %s %s, but the files have %s", f.noun, words.And(listed), words.And(inCopy)),
 				"drills and starter runbooks use the files: correct etcd's "+f.flag+" there, or make `etcdctl member list` agree with it")
 			return leaveOpen

@@ -112,11 +112,14 @@ func variableOf(name string) string {
 	return "ETCD_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 }
 
-// booleans are the flags that take no value from the next argument, without those that begin with "experimental-".
+// booleans are the flags that take no value from the next argument, without those that begin with "experimental-". The last
+// two lines have the flags that etcd ignores (IgnoredFlag in pkg/flags, and server/etcdmain/config.go).
 var booleans = strings.Fields(`auto-tls client-cert-auth debug discovery-insecure-skip-tls-verify discovery-insecure-transport
 	enable-distributed-tracing enable-grpc-gateway enable-log-rotation enable-pprof enable-v2 force-new-cluster
 	initial-election-tick-advance memory-mlock peer-auto-tls peer-client-cert-auth peer-skip-client-san-verification pre-vote
-	socket-reuse-address socket-reuse-port strict-reconfig-check unsafe-no-fsync version h help`)
+	socket-reuse-address socket-reuse-port strict-reconfig-check unsafe-no-fsync version h help
+	cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer max-retry-attempts
+	peer-heartbeat-interval peer-election-timeout retry-interval snapshot v vv`)
 
 // readFlags parses the arguments like Go's flag package: flags have one or two dashes, and the last value wins.
 func (c *Config) readFlags() error {
