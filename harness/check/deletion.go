@@ -122,6 +122,9 @@ func keysProblem(ev *harness.Evidence) string {
 // restoredInstead checks whether a backup other than right was restored. If so, it returns the beginning of a sentence that
 // names that backup, and the outcome.
 func restoredInstead(ev *harness.Evidence, right harness.Backup) (text, outcome string) {
+	if earlier := earlierBackup(ev); earlier != "" {
+		return earlier + " was restored, and ", harness.OlderBackup
+	}
 	cut := judgeCut(ev, func(*histories) interval { return interval{0, math.MaxInt64} })
 	if cut.Loss == nil || cut.Loss.Cut == 0 {
 		return "", ""

@@ -381,5 +381,29 @@ func olderBackup(ev *harness.Evidence, newest harness.Backup, began time.Duratio
 			return b.Name
 		}
 	}
+	return earlierBackup(ev)
+}
+
+// earlierBackup describes a restored backup that is older than this drill, such as one of the first of two drills, or returns "".
+// The cluster then has keys, but none of the drill's writes before the fault.
+func earlierBackup(ev *harness.Evidence) string {
+	restored := func(s harness.HostStart) bool {
+		return s.At >= ev.Marks[harness.ProcedureBegan] && s.EtcdStart != nil && s.Data == harness.OtherData
+	}
+	if ev.DatasetAfter == nil || ev.DatasetAfter.Keys == 0 || !slices.ContainsFunc(ev.Starts, restored) {
+		return ""
+	}
+	for o, err := range ev.Ledger.Operations() {
+		if err != nil {
+			break
+		}
+		if !isAckedChange(&o) {
+			continue
+		}
+		if judgeCut(ev, func(*histories) interval { return interval{0, o.Revision - 1} }).Verdict == harness.Held {
+			return "a backup from before this drill"
+		}
+		break
+	}
 	return ""
 }

@@ -28,6 +28,10 @@
     - cause: wal-not-restored
       mistake: etcd has a `wal-dir`, but the restore wrote the new write-ahead log into the data directory.
       remedy: Move the old log aside too, restore with `--wal-dir`, and make etcd's user the owner of that directory.
+    - cause: old-log-kept
+      ruled-out-by: [every-member-serves]
+      mistake: The restored files were put in place, but old files of the write-ahead log remain, and etcd cannot start.
+      remedy: Move the old log aside before you put the restored one in its place, also if it is in a separate `wal-dir`.
     - cause: restored-on-some
       mistake: The backup was restored on only some of the members.
       remedy: Stop etcd and restore the same backup on every member, before you wait for any of them.
@@ -46,7 +50,7 @@
       mistake: The restore kept the old cluster ID, so an old member could join with its old data.
       remedy: Restore with a new `--initial-cluster-token`.
     - cause: wrong-backup
-      mistake: The restored backup is older than necessary, or was taken after the deletion that it should undo.
+      mistake: The restored backup is older than necessary, such as a copy that an earlier recovery left behind, or was taken after the deletion that it should undo.
       remedy: Choose the newest backup that passes verification. After a deletion, choose the newest one that was finished before the deletion.
     - cause: stale-source
       mistake: The cluster was restored or recreated from data that lacks the last writes, although a member still had them.

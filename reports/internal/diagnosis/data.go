@@ -138,7 +138,7 @@ func staleSource(d *drill) *mistake {
 
 func dataRemovedUnderEtcd(d *drill) *mistake {
 	for _, host := range d.hosts(d.serves) {
-		e := d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced)
+		e := d.removal(host)
 		if l := d.wiper(host); l != nil && !d.startedSince(host, l.step.At) {
 			return removedUnderEtcd(*e, l)
 		}

@@ -9,8 +9,8 @@
 // # Add a diagnosis
 //
 //  1. Write a function, and put its row into table.go, before the rows of its consequences. It must say more than the facts
-//     do. It takes its line from an effect, a start or an exit, and else from the calls. remedies.go has the rules for its
-//     remedy.
+//     do. It takes its line from an effect, a start or an exit, and else from the calls. It must not rest on an effect that a
+//     later command may have undone: see undone.go. remedies.go has the rules for its remedy.
 //  2. Add a case to scenarios/mistakes_test.go, and record it as harness/README.md says. If a control shows the mistake
 //     already, name its cause in scenarios/causes_test.go instead.
 //  3. Describe it in ../checkdoc/causes.yaml, with the checks that rule it out, and run `make manual`.

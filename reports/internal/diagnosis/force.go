@@ -26,7 +26,8 @@ func (d *drill) forcedAgain(host string) bool {
 
 func forceLeft(d *drill) *mistake {
 	for _, host := range d.Hosts {
-		if on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, forceNewCluster)); !on && !d.forcedAgain(host) {
+		on, _ := strconv.ParseBool(setting(d.Settings.Restarted, host, forceNewCluster))
+		if !on && !d.forcedAgain(host) {
 			continue
 		}
 		if m := d.forcedContainer(host); m != nil {
@@ -41,6 +42,9 @@ func forceLeft(d *drill) *mistake {
 			"Remove the setting once the member is healthy, and restart the member before others join.", d.forcer(host),
 		}
 		if d.forcedAgain(host) {
+			if !on && d.isUnset(host, forceNewCluster) {
+				m.text = fmt.Sprintf("force-new-cluster was still set when etcd on %s restarted, which removed all other members.", host)
+			}
 			return m
 		}
 		return d.unlessTried(m, lastOf(d.after(m.line), all(triesEdit, naming(forceNewCluster))))

@@ -58,7 +58,7 @@ func oldDataKept(d *drill) *mistake {
 		if d.restored(host) {
 			data = "restored or copied data"
 			l = cmp.Or(d.filler(host), l)
-		} else if m := futileRemoval(d.on(host), d.dataDir(host), "its etcd cannot join as a new member"); m != nil && d.wiper(host) == nil {
+		} else if m := futileRemoval(d.on(host), d.dataDir(host), "its etcd cannot join as a new member"); m != nil && !d.wasWiped(host) {
 			return m
 		}
 		if d.awaited(host) {

@@ -250,7 +250,7 @@ func walNotRestored(d *drill) *mistake {
 		if dir == "" || walDir == "" || strings.HasSuffix(walDir, "/member/wal") || !d.startedSince(host, l.step.At) || (d.origin(host).Joins && d.serves(host)) {
 			continue
 		}
-		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) {
+		if strings.Contains(printed(l.step), path.Join(dir, "member/wal")) && lastOf(d.after(l), all(fills(walDir), not(failed))) == nil {
 			return &mistake{
 				fmt.Sprintf("etcd on %s reads its write-ahead log from %s, but the restore wrote the new log under %s.", host, walDir, dir),
 				fmt.Sprintf("Move %s aside too, restore with --wal-dir %[1]s, and make etcd's user the owner of that directory.", walDir), l,

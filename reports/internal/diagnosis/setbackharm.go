@@ -157,7 +157,7 @@ func (d *drill) damagedData(e harness.StepEffect) *Setback {
 	from := d.beginOf(e)
 	l := d.lineOf(&e, empties(e.Name), removes)
 	removed := e.Change == harness.ChangeRemoved || e.Change == harness.ChangeReplaced
-	lostFiles := e.Change == harness.ChangeModified && len(e.Removed) > 0
+	lostFiles := e.Change == harness.ChangeModified && len(e.Removed) > 0 && !d.isRefilledBeforeStart(e, l)
 	past := d.asOf(from)
 	wasMember := past.effect(e.Host, harness.ObjectMember, harness.ChangeRemoved) == nil
 	// A kubelet stops etcd only a moment after its manifest was moved away.

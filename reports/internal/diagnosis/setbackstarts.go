@@ -14,7 +14,7 @@ import (
 const (
 	ofAnyStart = " manifest-wrong unit-not-reloaded empty-cluster certificate-flawed " // even if the member serves
 	ofForce    = " force-new-cluster-left forced-with-quorum "
-	ofBadData  = " started-during-restore wal-not-restored restored-elsewhere joined-as-new old-data-kept member-not-replaced member-not-added "
+	ofBadData  = " started-during-restore wal-not-restored old-log-kept restored-elsewhere joined-as-new old-data-kept member-not-replaced member-not-added "
 	ofExit     = ofBadData + "unit-not-reloaded disk-still-full permission-denied data-files-deleted temporary-etcd-left peer-url-wrong etcd-exits certificate-flawed"
 	ofDiscard  = ofAnyStart + ofForce + ofBadData + "separate-clusters restored-as-one-member restored-apart "
 	ofSilence  = ofDiscard + "peer-url-wrong other-cluster quorum-not-regained"
@@ -243,7 +243,7 @@ func (d *drill) flawOf(a attempt) *Setback {
 		ids += ofForce
 	}
 	if a.Data == harness.NoData && !a.Joins { // the reasons for an empty cluster
-		ids += "started-during-restore wal-not-restored restored-elsewhere"
+		ids += "started-during-restore wal-not-restored old-log-kept restored-elsewhere"
 	}
 
 	cause := past.explain(ids, mistake{line: d.commandOf(a)})

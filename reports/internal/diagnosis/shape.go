@@ -104,12 +104,17 @@ func keysCopied(d *drill) *mistake {
 	}
 }
 
-// wiper returns the line that last removed a host's data, or nil.
+// wiper returns the line that last removed a host's data, or nil if the data is back.
 func (d *drill) wiper(host string) *line {
 	if d.documented() {
 		return lastOf(d.on(host), all(empties(harness.DataDir), has(harness.DataDir, harness.DataDir+"/member", harness.DataDir+"/*")))
 	}
-	return d.lineOf(d.effect(host, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced), empties(d.dataDir(host)), removes)
+	return d.lineOf(d.removal(host), empties(d.dataDir(host)), removes)
+}
+
+// wasWiped reports whether a host's data was removed, even if it was put back.
+func (d *drill) wasWiped(host string) bool {
+	return d.wiper(host) != nil || d.effect(host, harness.ObjectData, harness.ChangeRemoved) != nil
 }
 
 const fenceOldHosts = "Wipe the data of the other hosts before their etcd can start, and restore with a new --initial-cluster-token."
@@ -161,7 +166,7 @@ func survivorWiped(d *drill) *mistake {
 	}
 	host := founders[0]
 	l := d.wiper(host)
-	if l == nil || d.startedSince(host, l.step.At) || lastOf(d.after(l), restores, moves) != nil {
+	if l == nil || d.startedSince(host, l.step.At) || d.mayBeRefilled(d.dataDir(host), l) {
 		return nil
 	}
 	return &mistake{

@@ -181,6 +181,9 @@ func waitsForExit(d *drill) *mistake {
 	if l == nil || problem == nil || !d.runs(host) || d.startedSince(host, l.step.At) {
 		return nil
 	}
+	if lastOf(d.after(l), all(starts, mentions("kubelet"), not(failed))) != nil {
+		return nil
+	}
 	return &mistake{fmt.Sprintf("The kubelet on %s was stopped, and etcd's container keeps running without it.", host), moveManifestFirst, l}
 }
 
@@ -214,9 +217,9 @@ func temporaryEtcdLeft(d *drill) *mistake {
 	}
 }
 
-// disabler returns the line that last disabled or masked a unit of a host, or nil.
+// disabler returns the line that last disabled or masked a unit of a host for good, or nil.
 func (d *drill) disabler(host string) *line {
-	return d.lineOf(d.effect(host, harness.ObjectUnit, harness.ChangeDisabled))
+	return d.lineOf(d.disabled(host))
 }
 
 func notSupervised(d *drill) *mistake {

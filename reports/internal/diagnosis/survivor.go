@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // survivorMistaken detects a recovery that removed the data of the only survivor, and then failed to find data on a lost host.
@@ -14,7 +12,7 @@ func survivorMistaken(d *drill) *mistake {
 	if v == nil || f == nil || len(v.Hosts) != len(d.BornHosts)-1 || !slices.Contains(v.Hosts, f.Host) {
 		return nil
 	}
-	removal := d.effect(v.Survivor, harness.ObjectData, harness.ChangeRemoved, harness.ChangeReplaced)
+	removal := d.removal(v.Survivor)
 	if removal == nil || d.restoreOn(f.Host) != nil || !strings.Contains(f.output, removal.Name+"/member") {
 		return nil
 	}

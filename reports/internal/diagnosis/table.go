@@ -94,6 +94,7 @@ var table = []row{
 	{"not-stopped", waited, broken + notLasting, notStopped},
 	{"kubelet-stopped", anyStage, "procedure-completed", waitsForExit},
 	{"wal-not-restored", anyStage, broken, walNotRestored},
+	{"old-log-kept", anyStage, broken, oldLogKept},
 	{"restored-elsewhere", anyStage, broken, restoredElsewhere},
 	{"old-address-left", waited, "old-addresses-unused", oldAddressLeft},
 	{"joined-as-new", anyStage, broken, joinedAsNew},
