@@ -10,11 +10,7 @@ func (r Report) RecoveryTime() (ms int64, ok bool) {
 		return 0, false
 	}
 
-	ms = r.Phases.Outage - r.Phases.OutageOwn
-	for _, gap := range r.Gaps {
-		ms -= r.paused(gap.From, gap.To)
-	}
-	return max(0, ms+r.servedDamagedData()), true
+	return r.Downtime().Counted().Milliseconds() + r.servedDamagedData(), true
 }
 
 // recoveryFinished reports whether the procedure ran to its end, and left a healthy cluster.

@@ -33,55 +33,61 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("no outage limit is set")
 	}
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
-		var total, paused time.Duration
-		for _, gap := range probes.Gaps {
-			total += gap.Length()
-			if ev.GameDay != nil {
-				paused += ev.GameDay.Paused(gap.From, gap.To)
-			}
+		d, load := c.downtime(ev, probes.Gaps)
+		down := words.Seconds(d.Counted())
+		if d.Overhead > 0 {
+			down += fmt.Sprintf(", excluding %s of harness overhead", words.Seconds(d.Overhead))
 		}
-		total -= paused
+		if d.Paused > 0 {
+			down += ", not counting pauses of " + words.Seconds(d.Paused)
+		}
 
-		down := words.Seconds(total)
-		if own := outage.Own(ev, probes.Gaps); c.WithoutOwnTime && own > 0 {
-			total = max(0, total-own)
-			down = fmt.Sprintf("%s, excluding %s of harness overhead", words.Seconds(total), words.Seconds(own))
-		}
-		if paused > 0 {
-			down += ", not counting pauses of " + words.Seconds(paused)
-		}
 		detail := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
-		if total <= c.Limit {
+		switch d.Judge(c.Limit) {
+		case harness.Held:
 			return held("%s", detail)
+		case harness.Violated:
+			return violated(nil, "%s", detail)
 		}
-		if d, explains := c.delayInGaps(ev, probes.Gaps, total-c.Limit); explains {
-			return perhapsBecause(d, detail)
-		}
-		return violated(nil, "%s", detail)
+		return perhapsBecause(load, detail)
 	})
 }
 
-// delayInGaps returns the delay that this machine's load caused during the gaps, and whether it can explain the excess over the
-// limit. If a stall was long enough to cause an election, the time for that election counts as explained too.
-func (c OutageWithinLimit) delayInGaps(ev *harness.Evidence, gaps []outage.Silence, excess time.Duration) (sum delay.Delay, explains bool) {
-	var explained time.Duration
-	for _, gap := range gaps {
-		d := delay.External(ev.Machine, gap.From, gap.To)
-		if d.Untimed != "" {
-			return d, true
-		}
-		sum.Lost += d.Lost
-		sum.Slowed += d.Slowed
+// DelayInOutage returns the most that this machine's load may have added to the time that counts against an RTO.
+func DelayInOutage(ev *harness.Evidence, gaps []outage.Silence) time.Duration {
+	d, _ := OutageWithinLimit{WithoutOwnTime: true}.downtime(ev, gaps)
+	return d.Delay
+}
 
-		inGap := d.Lost + d.Slowed
-		if d.ExplainsElection(ev.ElectionTimeout) {
-			inGap += timeoutsPerElection * ev.ElectionTimeout
+// downtime sums the gaps, and returns the load during them. If a stall was long enough to cause an election, the time for that
+// election counts as a delay too. A delay of unknown time may explain the whole outage.
+func (c OutageWithinLimit) downtime(ev *harness.Evidence, gaps []outage.Silence) (d outage.Downtime, load delay.Delay) {
+	overhead := func(gaps ...outage.Silence) time.Duration {
+		if !c.WithoutOwnTime {
+			return 0
 		}
-		counted := gap.Length()
-		if c.WithoutOwnTime {
-			counted -= outage.Own(ev, []outage.Silence{gap})
-		}
-		explained += min(inGap, counted)
+		return outage.Own(ev, gaps)
 	}
-	return sum, explained >= excess
+
+	d.Overhead = overhead(gaps...)
+	for _, gap := range gaps {
+		d.Total += gap.Length()
+		if ev.GameDay != nil {
+			d.Paused += ev.GameDay.Paused(gap.From, gap.To)
+		}
+
+		inGap := delay.External(ev.Machine, gap.From, gap.To)
+		load.Lost += inGap.Lost
+		load.Slowed += inGap.Slowed
+		load.Untimed = inGap.Untimed
+		added := inGap.Lost + inGap.Slowed
+		if inGap.ExplainsElection(ev.ElectionTimeout) {
+			added += timeoutsPerElection * ev.ElectionTimeout
+		}
+		d.Delay += min(added, gap.Length()-overhead(gap))
+	}
+	if load.Untimed != "" {
+		d.Delay = d.Counted()
+	}
+	return d, load
 }

@@ -48,7 +48,7 @@ func newPlanFlags() planFlags {
 		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
 		{flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
 		{flag: "verify", kind: "method", usage: say("verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
-		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time from the fault to the first acknowledged write"},
+		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time that service may be down in a drill"},
 		{flag: "rpo", kind: "duration", usage: "recovery point objective: the longest time span whose acknowledged writes may be lost"},
 		{flag: "sizes", kind: "list", usage: "database sizes to measure, such as 256MiB,1GiB,4GiB " +
 			"(default: the larger of the plan's last rehearsal and the cluster's database-size, or " + planSize.String() + " with a plan)"},

@@ -214,7 +214,7 @@ func TestExitCodesOfPolicy(t *testing.T) {
 		says   string
 	}{
 		"held":              {nil, nil, exitHeld, "PASSED  policy small"},
-		"a target violated": {func(_ int, r *reports.Report) error { r.Phases.Recovered = 400_000; return nil }, nil, exitViolated, "FAILED  policy small"},
+		"a target violated": {func(_ int, r *reports.Report) error { r.Phases.Outage = 400_000; return nil }, nil, exitViolated, "FAILED  policy small"},
 		"a backup job that stopped": {func(n int, r *reports.Report) error {
 			if n == 5 {
 				r.Loss.LostSpan = 7000

@@ -49,6 +49,12 @@ func slow(run *policy.Run, took time.Duration) {
 	run.Backups[0].Snapshot = took.Milliseconds() - run.Backups[0].Verify - run.Backups[0].Upload
 }
 
+// down gives a run a single outage of this length.
+func down(run *policy.Run, ms int64) {
+	run.Recovered = ms
+	run.Phases[policy.Outage] = ms
+}
+
 // aside leaves a run out.
 func aside(run *policy.Run) { run.Unfit = []string{"busy"} }
 
@@ -160,21 +166,21 @@ func TestTargets(t *testing.T) {
 		rto, rpo, bound, drills harness.Verdict
 	}{
 		"as promised":              {func(*policy.Result) {}, held, held, held, held},
-		"one recovery took longer": {func(r *policy.Result) { r.Runs[4].Recovered = 120_001 }, violated, held, held, held},
-		"one took longer only by the drill's own time":           {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Own = 120_001, 1 }, held, held, held, held},
+		"one recovery took longer": {func(r *policy.Result) { down(&r.Runs[4], 120_001) }, violated, held, held, held},
+		"one took longer only by the drill's own time":           {func(r *policy.Result) { down(&r.Runs[4], 120_001); r.Runs[4].Own = 1 }, held, held, held, held},
 		"one recovery was not seen":                              {func(r *policy.Result) { r.Runs[4].Recovered = 0 }, inconclusive, held, held, held},
 		"one had not recovered when more time had passed":        {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Unrecovered = 0, 120_001 }, violated, held, held, held},
 		"one had not recovered, and was not watched for so long": {func(r *policy.Result) { r.Runs[4].Recovered, r.Runs[4].Unrecovered = 0, 120_000 }, inconclusive, held, held, held},
 		"the longest recovery is left out": {func(r *policy.Result) {
 			aside(&r.Runs[4])
-			r.Runs[4].Recovered = 120_001
+			down(&r.Runs[4], 120_001)
 		}, inconclusive, held, held, held},
 		"one that is left out was not seen to recover": {func(r *policy.Result) {
 			aside(&r.Runs[4])
 			r.Runs[4].Recovered = 0
 		}, inconclusive, held, held, held},
 		"one that is left out was quick":  {func(r *policy.Result) { aside(&r.Runs[4]) }, held, held, held, held},
-		"an inconclusive one took longer": {func(r *policy.Result) { r.Runs[4].Verdict, r.Runs[4].Recovered = inconclusive, 120_001 }, inconclusive, held, held, inconclusive},
+		"an inconclusive one took longer": {func(r *policy.Result) { down(&r.Runs[4], 120_001); r.Runs[4].Verdict = inconclusive }, inconclusive, held, held, inconclusive},
 
 		"more was lost than the policy explains":      {func(r *policy.Result) { r.Runs[7].Loss.LostMS = r.Runs[7].Loss.BoundMS + 1 }, held, violated, violated, held},
 		"a backup job stopped, and nobody wrote much": {func(r *policy.Result) { r.Runs[7].Loss.AgeMS = 19_000 }, held, violated, violated, held},
@@ -263,6 +269,7 @@ func TestTargets(t *testing.T) {
 func TestTargetsTellTheirFigures(t *testing.T) {
 	r := head(t)
 	runs := all(r)
+	down(&runs[4], 3005)
 	r = r.Assemble(runs)
 	if got := target(t, r, "rto"); got.Wanted != 120_000 || got.Worst != 3005 {
 		t.Errorf("%+v", got)
@@ -289,11 +296,12 @@ func TestTargetsTellTheirFigures(t *testing.T) {
 // Why a target is not held is said, and what is left out is not hidden.
 func TestTargetsReportExcludedRuns(t *testing.T) {
 	for want, change := range map[string]func([]policy.Run){
-		"rto: 1 run excluded, because the machine was too busy, the slowest took 3.001 s": func(runs []policy.Run) { aside(&runs[4]) },
-		"rto: 1 run excluded, because the drill was inconclusive, the slowest took 2 min 0.001 s, which exceeds the RTO": func(runs []policy.Run) {
-			runs[4].Verdict, runs[4].Recovered = harness.Inconclusive, 120_001
+		"rto: 1 run excluded, because the machine was too busy, the slowest took 3.001 s": func(runs []policy.Run) { aside(&runs[4]); down(&runs[4], 3001) },
+		"rto: 1 run that the drill's environment may have delayed beyond the RTO; 1 run excluded, because the drill was inconclusive, the slowest took 2 min 0.001 s": func(runs []policy.Run) {
+			runs[4].Verdict = harness.Inconclusive
+			down(&runs[4], 120_001)
 		},
-		"rto: 2 runs excluded, 1 because the machine was too busy, 1 because the drill was inconclusive, 1 with no observed recovery, the slowest took more than 2 min 20 s, which exceeds the RTO": func(runs []policy.Run) {
+		"rto: 2 runs excluded, 1 because the machine was too busy, 1 because the drill was inconclusive, 1 with no observed recovery, the slowest took more than 2 min 20 s": func(runs []policy.Run) {
 			aside(&runs[4])
 			runs[5].Verdict, runs[5].Recovered, runs[5].Unrecovered = harness.Inconclusive, 0, 140_000
 		},
@@ -326,7 +334,7 @@ func TestTargetsReportExcludedRuns(t *testing.T) {
 	if got := target(t, r.Assemble(runs), "rto"); got.Worst != 140_000 || !got.AtLeast {
 		t.Errorf("%+v", got)
 	}
-	runs[5].Recovered = 140_001
+	down(&runs[5], 140_001)
 	if got := target(t, r.Assemble(runs), "rto"); got.Worst != 140_001 || got.AtLeast {
 		t.Errorf("%+v", got)
 	}

@@ -113,8 +113,7 @@ func (r Result) restoreOf(s Summary, linkSpeed int64) Restore {
 
 	if rto := r.Policy.Targets.RTO; rto > 0 {
 		verdict := r.only(s.Point).judgeRTO(milliseconds(rto) - transfer).Verdict
-		isLate := restore.AtLinkSpeedMS > milliseconds(rto) // the target counts only until the first write
-		if verdict == harness.Held && (!isKnown || isLate || s.Held < s.Counted) {
+		if verdict == harness.Held && (!isKnown || s.Held < s.Counted) {
 			verdict = harness.Inconclusive
 		}
 		restore.RTO = &verdict

@@ -25,7 +25,7 @@ func hourlySweep(t *testing.T, change func([]policy.Run)) policy.Result {
 	runs := all(r)
 	for i := range runs {
 		runs[i].DatabaseBytes = 1e6
-		runs[i].Recovered = 20_000
+		down(&runs[i], 20_000)
 		runs[i].RecoveryMS = new(int64(20_000))
 	}
 	change(runs)

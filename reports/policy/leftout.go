@@ -1,7 +1,6 @@
 package policy
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -28,28 +27,22 @@ func causes(out []Run) string {
 
 // recoveries summarizes the recovery times of a set of runs.
 type recoveries struct {
-	longest int64 // the longest recovery, or downtime until monitoring ended
-	shown   int64 // the longest stored recovery time, which unlike longest excludes all harness overhead
+	longest int64 // the longest outage, excluding harness overhead
 	open    bool  // longest is from a run that had not recovered
 	unseen  int   // runs that were not seen to recover
-	without int64 // the longest downtime among those runs, as a lower bound; 0 if unknown
 }
 
 func recoveriesOf(runs []Run) recoveries {
 	var s recoveries
 	for _, run := range runs {
-		if run.Recovered == 0 {
+		d := run.Downtime()
+		if d.IsIncomplete {
 			s.unseen++
-			s.without = max(s.without, run.Unrecovered)
 		}
-		s.longest = max(s.longest, run.Recovered)
-		if run.RecoveryMS != nil {
-			s.shown = max(s.shown, *run.RecoveryMS)
+		if took := d.Counted().Milliseconds(); took > s.longest {
+			s.longest = took
+			s.open = d.IsIncomplete
 		}
-	}
-	if s.without > 0 && s.without >= s.longest {
-		s.longest = s.without
-		s.open = true
 	}
 	return s
 }
@@ -64,7 +57,7 @@ func (s recoveries) aside(out []Run) string {
 	case s.open:
 		text += ", the slowest took more than " + plain(s.longest)
 	case s.longest > 0:
-		text += ", the slowest took " + plain(cmp.Or(s.shown, s.longest))
+		text += ", the slowest took " + plain(s.longest)
 	}
 	return text
 }

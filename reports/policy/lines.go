@@ -61,7 +61,7 @@ func (r *Run) noteRunbook(report reports.Report) {
 		r.Lines[i].InOutage = new(part.Milliseconds())
 	}
 	r.NetworkBytes = report.Runbook.NetworkBytes
-	r.Prepared = PreparationTime(report)
+	r.Prepared = min(PreparationTime(report), report.Phases.OutageOwn)
 	r.Recovered = max(0, r.Recovered-r.Prepared)
 	r.Unrecovered = max(0, r.Unrecovered-r.Prepared)
 	r.note(Outage, r.Phases[Outage]-r.Prepared)

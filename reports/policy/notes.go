@@ -39,7 +39,7 @@ func (r Result) Notes() []string {
 func (r Result) toleratedDelay() string {
 	var longest int64
 	for _, run := range lists.Filter(r.Runs, Run.Counts) {
-		longest = max(longest, run.Delay)
+		longest = max(longest, run.Downtime().Delay.Milliseconds())
 	}
 	if longest == 0 {
 		return ""

@@ -26,7 +26,8 @@ func TestNotes(t *testing.T) {
 	r.EtcdArgs = []string{"--snapshot-count=7"}
 	runs[3].EtcdArgs = []string{"snapshot-count=7", "quota-backend-bytes=8589934592"}
 	runs[9].EtcdArgs = runs[3].EtcdArgs // of the same size
-	runs[5].Unfit, runs[5].Recovered = []string{"busy"}, 9000
+	aside(&runs[5])
+	down(&runs[5], 9000)
 	r = r.Assemble(runs)
 	got := strings.Join(r.Notes(), "\n")
 	for _, want := range []string{
@@ -65,10 +66,10 @@ func TestUntriedIsNotHeld(t *testing.T) {
 
 func TestAnOverrunWithinAToleratedDelayIsInconclusive(t *testing.T) {
 	report := drilled()
-	report.Delay = 2000
+	report.Delay = new(int64(2000))
 	for recovered, want := range map[int64]harness.Verdict{120_000: harness.Held, 122_000: harness.Inconclusive, 122_001: harness.Violated} {
 		runs := all(head(t))
-		runs[4].Recovered = recovered
+		down(&runs[4], recovered)
 		runs[4].Delay = nightly(t).NewRun(runs[4].Point, 1, report, 0).Delay
 		r := head(t).Assemble(runs)
 		if got := target(t, r, policy.TargetRTO); got.Verdict != want {

@@ -35,7 +35,7 @@ const (
 
 // Targets are the recovery objectives. Zero means not set.
 type Targets struct {
-	RTO Duration `json:"rto,omitempty"` // from the fault to the first acknowledged write of the recovered cluster
+	RTO Duration `json:"rto,omitempty"` // the longest total outage, excluding harness overhead
 	RPO Duration `json:"rpo,omitempty"` // the longest period of acknowledged writes that may be lost
 }
 

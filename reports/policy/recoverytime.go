@@ -1,6 +1,12 @@
 package policy
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/outage"
+)
 
 // RecoveryTime returns the drill's reports.Report.RecoveryTime, or 0 if it has none.
 func (r Run) RecoveryTime() int64 {
@@ -16,10 +22,21 @@ func (r Run) RecoveryTime() int64 {
 	return max(0, r.Phases[Outage]-r.Own)
 }
 
-// recovered reports whether a run can count towards meeting the RTO. For older runs the first write is enough, so that a stored
-// sweep keeps its verdicts.
-func (r Run) recovered() bool {
-	return r.Recovered > 0 && (r.RecoveryMS == nil || *r.RecoveryMS > 0)
+// Downtime returns what the run has measured for a verdict on an RTO. If the outage did not end, or the cluster did not recover,
+// that is a lower bound.
+func (r Run) Downtime() outage.Downtime {
+	d := outage.Downtime{
+		Total:        duration(cmp.Or(r.Unrecovered, r.Phases[Outage], r.Recovered)),
+		Overhead:     duration(r.Own),
+		IsIncomplete: r.Recovered == 0 || r.Phases[Outage] == 0 || (r.RecoveryMS != nil && *r.RecoveryMS == 0),
+		IsUnreliable: r.Verdict == harness.Inconclusive,
+	}
+	if r.Delay != nil {
+		d.Delay = duration(*r.Delay)
+	} else if len(r.Unfit) > 0 {
+		d.IsUnreliable = true
+	}
+	return d
 }
 
 // recoveryTimes summarizes the counted runs that have a recovery time.

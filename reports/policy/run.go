@@ -74,8 +74,7 @@ type Run struct {
 	Keys          int64 `json:"keys,omitempty"`
 	// RecoveryMS stores the result of RecoveryTime. It is nil in runs of older versions.
 	RecoveryMS *int64 `json:"recovery_time_ms,omitempty"`
-	// Recovered is the time from the fault to the first acknowledged write of the
-	// recovered cluster, which is compared with the RTO. Absent: never seen.
+	// Recovered is the time from the fault to the first acknowledged write of the recovered cluster. Absent: never seen.
 	Recovered int64 `json:"recovered_ms,omitempty"`
 	// Unrecovered is a lower bound of the downtime, if service was still down when monitoring ended. Otherwise it is 0.
 	Unrecovered int64 `json:"unrecovered_ms,omitempty"`
@@ -95,8 +94,8 @@ type Run struct {
 	Prepared int64 `json:"prepared_ms,omitempty"`
 	// Own is the harness overhead that those times still include, such as fault injection. It does not count against the RTO.
 	Own int64 `json:"own_ms,omitempty"`
-	// Delay is the time that a busy machine lost during the outage. Missing the RTO by no more than this is inconclusive.
-	Delay int64 `json:"delay_ms,omitempty"`
+	// Delay is reports.Report.Delay. Missing the RTO by no more than this is inconclusive.
+	Delay *int64 `json:"delay_ms,omitempty"`
 
 	// Within is the procedure's deadline, and ProcedureTook is how long it ran. Both are absent in runs of older versions.
 	Within        int64 `json:"within_ms,omitempty"`
@@ -167,7 +166,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	case r.OutageUnmeasured != "":
 	case !r.OutageOpen:
 		run.note(Outage, r.Phases.Outage)
-	case run.Recovered == 0:
+	default:
 		run.Unrecovered = r.Phases.Outage
 	}
 	if r.Cluster != "" {

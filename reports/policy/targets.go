@@ -88,59 +88,54 @@ func (p Point) Title() string {
 	return fmt.Sprintf("%s, %s of %d-byte values, %s", p.Procedure, p.Size, p.ValueSize, words.Count(p.Members, "member"))
 }
 
+// judgeRTO combines the verdicts of the runs. A run that is left out of the statistics does not count towards a pass, but it can
+// prevent one.
 func (r Result) judgeRTO(wanted int64) Verdict {
 	v := Verdict{Target: TargetRTO, Wanted: wanted}
-	var seen, unseen, above, delayed, excused int
-	for _, run := range r.Runs {
+	var seen, unseen, above, doubtful, undecided int
+	for _, run := range lists.Filter(r.Runs, Run.made) {
+		d := run.Downtime()
+		verdict := d.Judge(duration(wanted))
+		took := d.Counted().Milliseconds()
 		switch {
-		case !run.Counts():
-			continue
-		case run.Recovered > 0:
-			seen++
-		default:
-			unseen++
-		}
-		if run.Recovered == 0 && run.Unrecovered-run.Own <= wanted {
-			continue // monitoring ended before the RTO was reached
-		}
-		took := max(run.Recovered, run.Unrecovered)
-		if took > v.Worst || (took == v.Worst && run.Recovered == 0) {
-			v.Worst = took
-			v.AtLeast = run.Recovered == 0
-		}
-		switch {
-		case took-run.Own-run.Delay > wanted:
+		case verdict == harness.Violated:
 			above++
-		case took-run.Own > wanted:
-			delayed++
 		case took > wanted:
-			excused++
+			doubtful++
+		case verdict == harness.Inconclusive && run.leftOut():
+			undecided++
+		}
+
+		switch {
+		case run.Counts() && d.IsIncomplete:
+			unseen++
+		case run.Counts():
+			seen++
+		}
+		isFigure := verdict == harness.Violated || (run.Counts() && (!d.IsIncomplete || took > wanted))
+		if isFigure && (took > v.Worst || (took == v.Worst && d.IsIncomplete)) {
+			v.Worst = took
+			v.AtLeast = d.IsIncomplete
 		}
 	}
-	v.Detail = fmt.Sprintf("from the failure to the first acknowledged write, measured in %s", words.Count(seen, "run"))
+
+	v.Detail = "the total outage, measured in " + words.Count(seen, "run")
 	if unseen > 0 {
 		v.Detail += fmt.Sprintf(", %s with no observed recovery", words.Count(unseen, "run"))
 	}
 	if above > 0 {
 		v.Detail += fmt.Sprintf(", %s over the RTO", words.Count(above, "run"))
 	}
-	if delayed > 0 {
-		v.Detail += fmt.Sprintf(", %s over the RTO, possibly because the machine was busy", words.Count(delayed, "run"))
+	if doubtful > 0 {
+		v.Detail += fmt.Sprintf(", %s that the drill's environment may have delayed beyond the RTO", words.Count(doubtful, "run"))
 	}
-	if excused > 0 {
-		v.Detail += fmt.Sprintf(", %s over the RTO only because of harness overhead", words.Count(excused, "run"))
+	if out := lists.Filter(r.Runs, Run.leftOut); len(out) > 0 {
+		v.Detail += "; " + recoveriesOf(out).aside(out)
 	}
-	out := lists.Filter(r.Runs, Run.leftOut)
-	aside := recoveriesOf(out)
-	if len(out) > 0 {
-		v.Detail += "; " + aside.aside(out)
-	}
-	switch why := r.missing(Run.Counts, Run.recovered); {
+	switch why := r.missing(Run.Counts, func(run Run) bool { return !run.Downtime().IsIncomplete }); {
 	case above > 0:
 		v.Verdict = harness.Violated
-	case aside.longest > wanted:
-		v.Detail += ", which exceeds the RTO"
-	case aside.unseen > 0, delayed > 0:
+	case doubtful > 0, undecided > 0:
 		v.Verdict = harness.Inconclusive
 	case why != "":
 		v.Detail = why

@@ -60,7 +60,9 @@ func TestOutputThatAlwaysChangesIsSummedUp(t *testing.T) {
 func TestSweepHasAnApplicationsOutageWithoutTheDrillsPreparation(t *testing.T) {
 	g := NewWithT(t)
 	result := swept(3, false)
-	result = result.Assemble([]policy.Run{policy.Plan{Sweep: result.Sweep}.NewRun(result.Runs[0].Point, 1, withApplication("pg-1"), time.Minute)})
+	report := withApplication("pg-1")
+	report.Phases.OutageOwn = policy.PreparationTime(report)
+	result = result.Assemble([]policy.Run{policy.Plan{Sweep: result.Sweep}.NewRun(result.Runs[0].Point, 1, report, time.Minute)})
 	g.Expect(result.Summaries[0].Applications).To(ConsistOf(HaveField("Outage.P50", int64(10_000))))
 	g.Expect(render.Style{}.Sweep(result)).To(MatchRegexp(`outage of orders .* 10.00 s`))
 	var csv, metrics strings.Builder

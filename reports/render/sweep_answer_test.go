@@ -31,7 +31,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
 		},
 		"slow on a busy machine": {
-			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Unfit = 130_000, []string{"busy"} },
+			func(r *policy.Result) { r.Runs[0].Phases[policy.Outage], r.Runs[0].Unfit = 130_000, []string{"busy"} },
 			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The statistics exclude 1 run.",
 		},
 		"slow only by the time of the drill": {
@@ -44,8 +44,7 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 		},
 		"a second outage": {
 			func(r *policy.Result) { r.Runs[0].Phases[policy.Outage] = 130_000 },
-			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min and the RPO of 25 h are met. " +
-				"The RTO applies to the first acknowledged write, but writes stopped again after it.",
+			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
 		},
 		"a write, but an unfinished recovery": {
 			func(r *policy.Result) { r.Runs[0].Verdict, r.Runs[0].RecoveryMS = harness.Violated, new(int64(0)) },

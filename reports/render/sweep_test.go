@@ -59,6 +59,7 @@ func swept(runs int, trouble bool) policy.Result {
 		r.Image, r.EtcdBin, r.EtcdArgs = "quay.io/etcd:3.6", "/opt/etcd", []string{"--auto-compaction-retention=1h", "--snapshot-count=5"}
 		r.Sweep.Writers, r.Sweep.Rate = 7, 450
 		made[1].Recovered = 130_000
+		made[1].Phases[policy.Outage] = 130_000
 		made[1].RecoveryMS = new(int64(130_000))
 		made[2].Loss.LostMS, made[2].Loss.AgeMS, made[2].Verdict, made[2].Failed = 19_000, 19_400, harness.Violated, []string{"loss-within-policy"}
 		made[3].Unfit = []string{"the machine stalled for 2.1 s"}

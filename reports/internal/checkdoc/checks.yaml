@@ -372,5 +372,5 @@
       holds-if: 'The worst possible loss is within the policy''s RPO, and `loss-bound` passed. That loss is computed: the time between two snapshots plus the longest backup.'
       remedy: Shorten the interval, speed up the backup, or set a longer RPO. Each configuration requires three measured runs.
     - check: rto
-      holds-if: In every run, the recovered cluster acknowledged its first write within the policy's RTO after the fault.
+      holds-if: In every run, the total outage, excluding harness overhead, is no longer than the policy's RTO.
       remedy: Find the longest phase in the result. Shrink the database, use a faster store or disk, or set a longer RTO. Each configuration requires three measured runs.

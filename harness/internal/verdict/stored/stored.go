@@ -142,7 +142,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 
 	reportOf := func(found []harness.Finding) reports.Report {
 		report := reports.New(ev, found, loss, timings)
-		report.Delay = toleratedDelay(ev.Machine, ev.Marks[harness.ProcedureBegan], timings).Milliseconds()
+		report.Delay = delayOf(ev, timings)
 		report.Changes = changedSettings(ev)
 		report.Cause = reports.Diagnose(ev, report)
 		if report.GameDay != nil {

@@ -23,7 +23,7 @@ func recoveryTimeOf(r reports.Report) Figure {
 		f.Class = ""
 		f.Value = human(ms)
 		f.Notes = []string{"without service" + excludedFromRecovery(r)}
-		if ms > r.Phases.Outage-r.Phases.OutageOwn-pausedOutage(r) {
+		if ms > r.Downtime().Counted().Milliseconds() {
 			f.Notes = append(f.Notes, "includes the time in which the replaced cluster still accepted writes")
 		}
 	}
@@ -50,21 +50,10 @@ func recoveryFigures(r reports.Report) []Figure {
 
 // downtime returns the outage for a headline. Like the recovery time, it excludes harness overhead and pauses.
 func downtime(r reports.Report) string {
-	paused := pausedOutage(r)
-	text := roughly(max(0, r.Phases.Outage-r.Phases.OutageOwn-paused))
-	if paused > 0 {
+	d := r.Downtime()
+	text := roughly(d.Counted().Milliseconds())
+	if d.Paused > 0 {
 		text += ", excluding pauses"
 	}
 	return text
-}
-
-// pausedOutage returns the part of the outage in which a game day was paused.
-func pausedOutage(r reports.Report) (ms int64) {
-	if r.GameDay == nil {
-		return 0
-	}
-	for _, gap := range r.Gaps {
-		ms += r.GameDay.Paused(gap.From, gap.To)
-	}
-	return ms
 }

@@ -111,9 +111,6 @@ func sweepCaveats(r policy.Result) (caveats []string) {
 	if caveat := intervalCaveat(r); caveat != "" {
 		caveats = append(caveats, caveat)
 	}
-	if rto := targetNamed(r, policy.TargetRTO); rto != nil && rto.Verdict == harness.Held && worstRecoveryTime(r) > rto.Wanted {
-		caveats = append(caveats, "The RTO applies to the first acknowledged write, but writes stopped again after it.")
-	}
 	made := lists.Filter(r.Runs, func(run policy.Run) bool { return run.Broke == "" })
 	if n := lists.Count(made, func(run policy.Run) bool { return run.Verdict != harness.Held }); n > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %s did not pass.", n, words.Count(len(made), "drill")))

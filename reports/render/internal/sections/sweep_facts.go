@@ -137,7 +137,7 @@ func targetFigures(t policy.Verdict) string {
 	case t.Verdict != harness.Violated: // a second figure beside the recovery time would only confuse
 		return "target " + wanted
 	}
-	return "target " + wanted + ", first write after " + longDuration(t.Worst)
+	return "target " + wanted + ", worst run " + longDuration(t.Worst)
 }
 
 // longDuration formats a duration in milliseconds that may be hours or days long.

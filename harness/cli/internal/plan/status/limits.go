@@ -55,27 +55,22 @@ func (r *Row) applyDrillLimits(limits Limits) {
 	r.judge(withRTO(findings, r.run.Drill, limits.RTO), limits.Strict)
 }
 
+// withRTO returns the findings that the drill would have had with another RTO. Zero means none.
 func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) []harness.Finding {
-	had := duration(r.RTO)
-	isStillMet := had > 0 && had <= rto && outcomeOf(findings, outageCheck) == harness.Held
-	if r.RTO == rto.Milliseconds() || isStillMet || hasStopped(r) {
+	if r.RTO == rto.Milliseconds() || hasStopped(r) {
 		return findings
 	}
-
-	outage := r.Phases.Outage - r.Phases.OutageOwn
-	for _, gap := range r.Gaps {
-		if r.GameDay != nil {
-			outage -= r.GameDay.Paused(gap.From, gap.To)
-		}
+	if rto == 0 {
+		return withOutcome(findings, outageCheck, harness.Held, "the plan has no RTO")
 	}
-	verdict := heldUnless(exceeds(duration(outage), rto))
-	detail := fmt.Sprintf("%s; the RTO is %s", measured(outage), exactly(rto))
+
+	d := r.Downtime()
+	verdict := d.Judge(rto)
+	detail := fmt.Sprintf("%s; the RTO is %s", measured(d.Counted().Milliseconds()), exactly(rto))
 	switch {
-	case rto > 0 && (r.OutageOpen || r.OutageUnmeasured != ""):
-		verdict = harness.Inconclusive
+	case verdict == harness.Inconclusive && d.IsIncomplete:
 		detail = "the outage was not measured"
-	case verdict == harness.Violated && len(r.Unfit) > 0 && outcomeOf(findings, outageCheck) != harness.Violated:
-		verdict = harness.Inconclusive
+	case verdict == harness.Inconclusive:
 		detail += ", but the machine was busy"
 	}
 	return withOutcome(findings, outageCheck, verdict, detail)

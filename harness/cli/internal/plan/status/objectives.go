@@ -163,8 +163,8 @@ func (p *Plan) describeRPO(interval time.Duration) string {
 
 // missesRTO reports whether a drill of a sweep was not seen to recover within the RTO.
 func (p *Plan) missesRTO(run policy.Run) bool {
-	took := duration(max(run.RecoveryTime(), run.Recovered-run.Own))
-	return run.Verdict != harness.Held || run.RecoveryTime() == 0 || exceeds(took, p.RTO)
+	d := run.Downtime()
+	return run.Verdict != harness.Held || d.IsIncomplete || (p.RTO > 0 && d.Judge(p.RTO) != harness.Held)
 }
 
 // hasSizeOf reports whether the result of a sweep applies at the plan's size. A pass applies to smaller databases, and a failure
