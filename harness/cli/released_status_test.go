@@ -73,7 +73,7 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 	keys["drills"] = ofDrills["drills"]
 
 	namesDrill := func(text string) bool { return strings.Contains(text, "-lost") || strings.HasPrefix(text, "runbooks/") }
-	expectTexts(t, string(keys["drills"]), `"state":"changed"`)
+	expectTexts(t, string(keys["drills"]), `"state":"changed since"`)
 	stored := regexp.MustCompile(`,\s*"recovery_time_ms": ?\d+`).ReplaceAll(readStored(t, "../status.json"), nil)
 	expectKeptOf(t, "status.json", stored, keys, namesDrill)
 	for line := range strings.Lines(fileText(t, "../status.prom")) {
