@@ -65,6 +65,8 @@ func TestSettingsAreNotMistakenForCode(t *testing.T) {
 		isShown bool
 	}{
 		"a list of accounts":          {"- name: Backup robot\n  pin: qzvkwmxplrtb\n", false},
+		"an account with a shell":     {"- name: robot\n  shell: /bin/sh\n  pin: qzvkwmxplrtb\n", false},
+		"an account with roles":       {"- name: robot\n  roles: [root]\n  pin: qzvkwmxplrtb\n", false},
 		"a setting under a condition": {"#!/bin/bash\nf() {\n  :\n}\nif true; then\n  UNSEAL=qzvkwmxplrtb\nfi\n", false},
 		"a setting after a short one": {"f() { :; }\ncase $1 in\n*)\n  UNSEAL=qzvkwmxplrtb\nesac\n", false},
 		"a task":                      {"- name: Stop it\n  tags: stop\n  systemd:\n    name: zorblingly\n", true},
