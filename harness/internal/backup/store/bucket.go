@@ -78,7 +78,7 @@ var errNoLocation = hint.Add(errors.New("open store: an S3 location must be s3:/
 // connect finds the server's address and the credentials, and sends no request to S3.
 func (b *bucket) connect(ctx context.Context, o Options) error {
 	p, err := readVariables()
-	if err != nil {
+	if err != nil && (o.Endpoint == "" || o.Credentials == Credentials{}) { // a drill's own server needs no variable
 		return err
 	}
 	outsideProfile := cmp.Or(o.Endpoint, p.server(ctx, "S3")) != ""

@@ -26,13 +26,13 @@ type profile struct {
 	unread  error        // why s3 may be incomplete
 }
 
-// readVariables returns a profile that has only the variables.
+// readVariables returns a profile that has only the variables. After an error, it may lack some.
 func readVariables() (profile, error) {
 	env, err := config.NewEnvConfig()
 	if err != nil {
-		return profile{}, fmt.Errorf("read the AWS variables: %w", err)
+		err = hint.Add(fmt.Errorf("read the AWS variables: %w", err), "correct or unset that variable")
 	}
-	return profile{env: env, s3: ini.Empty().Section("")}, nil
+	return profile{env: env, s3: ini.Empty().Section("")}, err
 }
 
 // files returns the paths of the config file and the credentials file.

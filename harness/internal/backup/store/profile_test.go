@@ -297,3 +297,12 @@ func TestGivenCredentialsIgnoreTheProfile(t *testing.T) {
 		onOurServer(t).open(t)
 	}
 }
+
+// The AWS CLI accepts this value, and the SDK for Go does not.
+func TestARefusedVariableMattersOnlyIfVariablesAreNeeded(t *testing.T) {
+	t.Setenv("AWS_RETRY_MODE", "legacy")
+	p := onOurServer(t)
+	p.open(t)
+	_, err := Open(t.Context(), p.location, Options{Endpoint: p.options.Endpoint})
+	refused(t, err, nil, "AWS_RETRY_MODE")
+}
