@@ -47,7 +47,7 @@ const (
 	verbWatch        verb = "watch" // every lifecycle.Status as JSON
 	verbConditions   verb = "conditions"
 	verbDiskSpace    verb = "disk-space" // outputs a harness.DiskUsage as JSON
-	verbInspect      verb = "inspect"    // outputs an realhost.EtcdFiles as JSON
+	verbInspect      verb = "inspect"    // outputs a realhost.EtcdFiles as JSON
 	verbSlowdown     verb = "slowdown"   // outputs the result of slowdown.Measure
 	verbLog          verb = "log"
 	verbStartEtcd    verb = "start-etcd"

@@ -1,5 +1,5 @@
 // Package operation holds the table of operations: everything that a runbook, or a shell on a game day, can ask of a
-// drill. An entry yields the check of the arguments (harness/internal/wire/bastion), the command with its help (cmd/firedrill), and
+// drill. An entry yields the check of the arguments (harness/internal/wire/bastion), the command with its help (harness/cli), and
 // the way in which the drill records the call.
 //
 // To add an operation, add an entry to Table, and its handler to harness/drill/internal/recoverer/manual/handlers.go. A
