@@ -1,6 +1,6 @@
 package starter
 
-// Renewal is a new text for a generated file that is no runbook. It is an alias, so that the command can name it too.
+// Renewal is a new text for a generated file that is no runbook.
 type Renewal struct {
 	Path, Text   string
 	Conflict     string // why the file must stay, and get the text in a file next to it; "": it is replaced
