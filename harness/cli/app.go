@@ -118,7 +118,7 @@ func (a *app) command() *cobra.Command {
 		SilenceErrors: true,
 		SilenceUsage:  true,
 	}
-	root.SetFlagErrorFunc(usage.FlagError)
+	root.SetFlagErrorFunc(config.FlagError)
 	root.SetHelpFunc(printHelp)
 	root.SetHelpCommand(a.helpCommand())
 	commandGroup(root, mainGroup, a.testCommand(), a.statusCommand(), a.runCommand(&runOptions{}), a.rehearseCommand(&rehearseOptions{}), a.policyCommand(), a.gameDayCommand(), a.chaosCommand(&chaosOptions{}))

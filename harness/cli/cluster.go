@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/generate"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
@@ -71,7 +72,7 @@ func refuseCluster(c *cobra.Command) {
 			return hint.Add(fmt.Errorf("%s does not run in system containers", c.Name()), "omit --cluster, "+
 				"which applies only to %s", words.And(option.Named("cluster").Commands.Names()))
 		}
-		return usage.FlagError(c, err)
+		return config.FlagError(c, err)
 	})
 }
 

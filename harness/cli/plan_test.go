@@ -293,13 +293,19 @@ func TestAConfigurationFileWithFormerKeysKeepsItsValues(t *testing.T) {
 
 func TestAFormerFlagOrVariableIsRefused(t *testing.T) {
 	p := newPlanApp(t)
-	p.call("run etcd-snapshot-restore --max-outage 8s", exitBroke, "--max-outage")
+	p.call("run etcd-snapshot-restore --max-outage 8s", exitBroke, "--max-outage", "pass --rto")
+	p.call("policy --runs 2", exitBroke, "--runs", "pass --repeat")
+	p.call("rehearse sample-backup.db --rto 8s", exitBroke, "pass --max-restore-time")
 	t.Setenv("FIREDRILL_MAX_OUTAGE", "8s")
 	p.call("run etcd-snapshot-restore", exitBroke, "set FIREDRILL_RTO")
-	t.Setenv("FIREDRILL_RTO", "7s")
+	t.Setenv("FIREDRILL_RTO", "9m") // earlier releases gave this only to policy and rehearse
+	p.call("run etcd-snapshot-restore", exitBroke, "FIREDRILL_RTO has another value")
+	t.Setenv("FIREDRILL_RTO", "8s")
 	p.call("run etcd-snapshot-restore", exitHeld)
-	p.same("the RTO of run", rtoOf(p.jobs[0]), "7s")
+	p.same("the RTO of run", rtoOf(p.jobs[0]), "8s")
 	p.call("rehearse sample-backup.db", exitBroke, "set FIREDRILL_MAX_RESTORE_TIME")
+	t.Setenv("FIREDRILL_MAX_RESTORE_TIME", "3m")
+	p.call("rehearse sample-backup.db", exitHeld)
 }
 
 func TestFilesTakeEitherNameOfAKey(t *testing.T) {

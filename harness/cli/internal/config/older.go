@@ -1,6 +1,7 @@
 package config
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -32,12 +34,35 @@ func isFormerKey(c *cobra.Command, key string) bool {
 	return option.UpgradeKey(CommandOf(c), key) != key || slices.ContainsFunc(c.Commands(), func(sub *cobra.Command) bool { return isFormerKey(sub, key) })
 }
 
-// refuseFormerVariable returns an error if a flag would be set only by the variable of an earlier release. Ignoring that
-// variable would silently drop a limit.
+// refuseFormerVariable returns an error if the variable of an earlier release would have given a flag another value. Ignoring that
+// variable would silently drop or change a limit.
 func refuseFormerVariable(c *cobra.Command, f *pflag.Flag) error {
 	former := option.FormerKey(CommandOf(c), f.Name)
-	if former == "" || f.Changed || IsEmpty(os.Getenv(VariableOf(former))) || !IsEmpty(os.Getenv(VariableOf(f.Name))) {
+	if former == "" || f.Changed {
 		return nil
 	}
-	return hint.Add(fmt.Errorf("%s no longer sets --%s", VariableOf(former), f.Name), "set %s", VariableOf(f.Name))
+
+	was := os.Getenv(VariableOf(former))
+	is := os.Getenv(VariableOf(f.Name))
+	isObsolete := option.Named(former).Name == "" // otherwise other commands still read it
+	err := fmt.Errorf("%s no longer sets --%s", VariableOf(former), f.Name)
+	switch {
+	case IsEmpty(was):
+	case IsEmpty(is):
+		return hint.Add(err, "set %s", VariableOf(f.Name))
+	case isObsolete && was != is:
+		return hint.Add(err, "%s has another value; keep only that variable", VariableOf(f.Name))
+	}
+	return nil
+}
+
+// FlagError is usage.FlagError, but names the successor of a former flag. Stored results have those in their commands.
+func FlagError(c *cobra.Command, err error) error {
+	if missing, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		former := missing.GetSpecifiedName()
+		if current := option.UpgradeKey(CommandOf(c), former); current != former {
+			return hint.Add(fmt.Errorf("%s no longer has the flag --%s", c.Name(), former), "pass --%s", current)
+		}
+	}
+	return usage.FlagError(c, err)
 }
