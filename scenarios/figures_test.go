@@ -75,5 +75,9 @@ func TestADrillAPolicyAndTheRecordAgreeOnABackupJob(t *testing.T) {
 	g.Expect(render.Style{}.Trend(trend.Compare([]trend.Source{source, source}))).To(MatchRegexp(`recovery_time +` + seconds(recovery)))
 
 	run.RecoveryMS = nil
-	g.Expect(run.RecoveryTime()).To(Equal(recovery), "in a sweep of an older version")
+	text, err = json.Marshal(run)
+	g.Expect(err).NotTo(HaveOccurred())
+	var older policy.Run
+	g.Expect(json.Unmarshal(text, &older)).To(Succeed())
+	g.Expect(older.RecoveryTime()).To(Equal(recovery), "in a sweep of an older version")
 }

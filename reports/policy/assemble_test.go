@@ -36,6 +36,7 @@ func good(p policy.Point, number int) policy.Run {
 	for _, phase := range policy.Phases() {
 		run.Phases[phase] = took
 	}
+	run.RecoveryMS = &took
 	run.Backups = []policy.Backup{
 		{Name: "b1", Snapshot: took, Upload: took, Bytes: bytes - 1, Keys: run.Keys, Completed: true},
 		{Name: "b2", Snapshot: took, Verify: took, Upload: took, Bytes: bytes, Keys: run.Keys, Completed: true, Restored: true},

@@ -2,7 +2,6 @@ package policy
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
@@ -10,16 +9,10 @@ import (
 
 // RecoveryTime returns the drill's reports.Report.RecoveryTime, or 0 if it has none.
 func (r Run) RecoveryTime() int64 {
-	if r.RecoveryMS != nil {
-		return *r.RecoveryMS
-	}
-
-	// Older versions stored only the parts of the figure.
-	healthy := r.held() || r.Phases[Redundancy] > 0
-	if r.Recovered == 0 || !healthy || slices.Contains(r.Failed, "procedure-completed") {
+	if r.RecoveryMS == nil {
 		return 0
 	}
-	return max(0, r.Phases[Outage]-r.Own)
+	return *r.RecoveryMS
 }
 
 // Downtime returns what the run has measured for a verdict on an RTO. If the outage did not end, or the cluster did not recover,

@@ -72,7 +72,7 @@ type Run struct {
 
 	DatabaseBytes int64 `json:"database_bytes,omitempty"` // of the snapshot that was restored
 	Keys          int64 `json:"keys,omitempty"`
-	// RecoveryMS stores the result of RecoveryTime. It is nil in runs of older versions.
+	// RecoveryMS stores the result of RecoveryTime. It is nil if that is not known.
 	RecoveryMS *int64 `json:"recovery_time_ms,omitempty"`
 	// Recovered is the time from the fault to the first acknowledged write of the recovered cluster. Absent: never seen.
 	Recovered int64 `json:"recovered_ms,omitempty"`

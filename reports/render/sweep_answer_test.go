@@ -27,23 +27,22 @@ func TestSweepEndsWithItsAnswer(t *testing.T) {
 			took + loses + "the RTO of 2 min and the RPO of 25 h are not proven. A verdict requires 3 drills per database size, but this sweep has 1.",
 		},
 		"slow": {
-			func(r *policy.Result) { r.Runs[0].Recovered, r.Runs[0].Phases[policy.Outage] = 130_000, 130_000 },
+			func(r *policy.Result) { setOutage(&r.Runs[0], 130_000, 0); r.Runs[0].Recovered = 130_000 },
 			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
 		},
 		"slow on a busy machine": {
-			func(r *policy.Result) { r.Runs[0].Phases[policy.Outage], r.Runs[0].Unfit = 130_000, []string{"busy"} },
+			func(r *policy.Result) { setOutage(&r.Runs[0], 130_000, 0); r.Runs[0].Unfit = []string{"busy"} },
 			took + loses + "the RTO of 2 min is not proven, and the RPO of 25 h is met. The statistics exclude 1 run.",
 		},
 		"slow only by the time of the drill": {
 			func(r *policy.Result) {
 				r.Runs[0].Recovered = 121_000
-				r.Runs[0].Phases[policy.Outage] = 121_000
-				r.Runs[0].Own = 2000
+				setOutage(&r.Runs[0], 121_000, 2000)
 			},
 			"A restore of 16 MiB took up to 1 min 59 s" + loses + "the RTO of 2 min and the RPO of 25 h are met.",
 		},
 		"a second outage": {
-			func(r *policy.Result) { r.Runs[0].Phases[policy.Outage] = 130_000 },
+			func(r *policy.Result) { setOutage(&r.Runs[0], 130_000, 0) },
 			"A restore of 16 MiB took up to 2 min 10 s" + loses + "the RTO of 2 min is missed, and the RPO of 25 h is met.",
 		},
 		"a write, but an unfinished recovery": {

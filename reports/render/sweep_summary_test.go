@@ -45,7 +45,8 @@ func sweptRunbook(sizes int, members ...int) policy.Result {
 			run.DatabaseBytes = int64(point.Size)
 			run.Recovered = 2000 + 40*(run.DatabaseBytes>>20) + int64(n)
 			run.Prepared = 1500
-			run.Phases = map[policy.Phase]int64{policy.Outage: run.Recovered + 22}
+			run.Phases = map[policy.Phase]int64{}
+			setOutage(&run, run.Recovered+22, 0)
 			run.Schedule = &reports.BackupSchedule{Lines: []string{"0 3 1-31 1-12 0"}, Interval: week, RarestInterval: week}
 			runs = append(runs, run)
 		}
@@ -117,8 +118,7 @@ func TestSweepChartsTheOutageOnlyIfItDiffers(t *testing.T) {
 	r := sweptRunbook(3, 3)
 	g.Expect(sweepPage(t, r, nil)).NotTo(ContainSubstring("<h2>Outage</h2>"))
 
-	r.Runs[0].Phases[policy.Outage] += 5000
-	r.Runs[0].Own = 5000
+	setOutage(&r.Runs[0], r.Runs[0].Phases[policy.Outage]+5000, 5000)
 	g.Expect(sweepPage(t, r, nil)).To(ContainSubstring("<h2>Outage</h2>"))
 }
 

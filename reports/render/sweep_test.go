@@ -44,6 +44,7 @@ func swept(runs int, trouble bool) policy.Result {
 					policy.VerifyFetched: took(4, 10), policy.RestoreHost: took(90, 70), policy.Ack: took(1200, 150), policy.Redundancy: took(1900, 180), policy.Outage: took(2450, 150),
 				},
 			}
+			run.RecoveryMS = new(run.Phases[policy.Outage])
 			older := policy.Backup{Name: "b1", Snapshot: took(60, 40), Verify: took(3, 10), Upload: took(5, 15), Bytes: bytes - 4096, Keys: run.Keys - 3, Completed: true}
 			newest := policy.Backup{Name: "b2", Snapshot: took(60, 40), Verify: took(3, 10), Upload: took(5, 20), Bytes: bytes, Keys: run.Keys, Completed: true, Restored: true}
 			run.Backups = []policy.Backup{older, newest}
@@ -59,8 +60,7 @@ func swept(runs int, trouble bool) policy.Result {
 		r.Image, r.EtcdBin, r.EtcdArgs = "quay.io/etcd:3.6", "/opt/etcd", []string{"--auto-compaction-retention=1h", "--snapshot-count=5"}
 		r.Sweep.Writers, r.Sweep.Rate = 7, 450
 		made[1].Recovered = 130_000
-		made[1].Phases[policy.Outage] = 130_000
-		made[1].RecoveryMS = new(int64(130_000))
+		setOutage(&made[1], 130_000, 0)
 		made[2].Loss.LostMS, made[2].Loss.AgeMS, made[2].Verdict, made[2].Failed = 19_000, 19_400, harness.Violated, []string{"loss-within-policy"}
 		made[3].Unfit = []string{"the machine stalled for 2.1 s"}
 		made[4] = policy.Run{Point: made[4].Point, Number: 1, Seed: 4, Started: made[4].Started, Took: 700, Broke: "boot m1: no | space\nhint: look"}
@@ -75,6 +75,7 @@ func swept(runs int, trouble bool) policy.Result {
 func neverBack(run *policy.Run, ms int64) {
 	run.Recovered, run.Unrecovered, run.Directory = 0, ms, "runs/"+run.Drill
 	run.Verdict, run.Failed = harness.Violated, []string{"serves-again"}
+	run.RecoveryMS = nil
 	for _, phase := range []policy.Phase{policy.Ack, policy.Redundancy, policy.Outage} {
 		delete(run.Phases, phase)
 	}
@@ -216,4 +217,11 @@ func TestWorstRun(t *testing.T) {
 			t.Errorf("the worst is %q, want %q", got.Directory, want)
 		}
 	}
+}
+
+// setOutage gives a run an outage, of which the harness has caused a part.
+func setOutage(run *policy.Run, ms, own int64) {
+	run.Phases[policy.Outage] = ms
+	run.Own = own
+	run.RecoveryMS = new(ms - own)
 }
