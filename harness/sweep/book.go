@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"syscall"
@@ -104,7 +105,19 @@ func Read(dir string) (policy.Result, error) {
 	if err != nil {
 		return policy.Result{}, fmt.Errorf("read the sweep in %s: %w", dir, err)
 	}
-	return head.Assemble(runs), nil
+	return withStoredRTO(head.Assemble(runs), head), nil
+}
+
+// withStoredRTO keeps the stored figure of the RTO if no run has changed, because older versions measured another time.
+// policy.Decode has already corrected its verdict.
+func withStoredRTO(assembled, stored policy.Result) policy.Result {
+	isRTO := func(t policy.Verdict) bool { return t.Target == policy.TargetRTO }
+	is := slices.IndexFunc(assembled.Targets, isRTO)
+	was := slices.IndexFunc(stored.Targets, isRTO)
+	if is >= 0 && was >= 0 && reflect.DeepEqual(assembled.Runs, stored.Runs) {
+		assembled.Targets[is] = stored.Targets[was]
+	}
+	return assembled
 }
 
 func readResult(dir string) (policy.Result, error) {
