@@ -9,7 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/fixtures/embedded"
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -82,7 +81,7 @@ mkdir -p /srv/saved && etcdctl snapshot save "/srv/saved/$(date +%s%N).db"
 // runOnCopyOfBuiltin runs the drill on the files of its built-in cluster, to which it appends those of an archive.
 func (c realDrill) runOnCopyOfBuiltin(ctx SpecContext, archive string) reports.Report {
 	dir := filepath.Join(GinkgoT().TempDir(), "cluster")
-	Expect(layout.Write(dir, c.cluster)).To(Succeed())
+	Expect(commandOf(ctx, "cluster", "new", dir, "--from", c.cluster).Run()).To(Succeed())
 	args := c.arguments()
 	args[slices.Index(args, "--cluster")+1] = copyWith(dir, archive)
 	return drillAsUser(ctx, args...)
