@@ -40,6 +40,12 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 	}
 	plan = batch.Forecast(jobs, o.parallel)
 	plan.Skipped = o.skip
+	switch {
+	case o.interrupt == everyStep && o.runbook.path != "":
+		plan.More = "up to four for each change that the runbook makes; their number and time are unknown until the first drill has passed"
+	case o.interrupt == everyStep:
+		plan.More = "up to two for each long step; their number and time are unknown until the first drill has passed"
+	}
 	plan.Runtime = o.hosts.planned(ctx)
 	if plan.Checks, err = plannedChecks(jobs); err != nil {
 		return plan, err

@@ -81,6 +81,7 @@ type DrillsPlan struct {
 	Drills  []PlannedDrill `json:"drills"`
 	Skipped []string       `json:"skipped,omitempty"` // steps of the procedure that are left out
 	Takes   int64          `json:"takes_ms"`          // an estimate
+	More    string         `json:"more,omitempty"`    // describes the drills that follow, and that Drills and Takes lack
 
 	RealHosts []reports.PlanPart `json:"real_hosts,omitempty"` // with --cluster
 
@@ -164,6 +165,9 @@ func (s Style) foldedPlan(p DrillsPlan, fold planFold) string {
 	if fold < foldRuntime {
 		planLine(&b, "runtime", p.Runtime)
 		planTime(&b, p.Takes)
+	}
+	if p.More != "" {
+		s.planFact(&b, "more drills", p.More)
 	}
 	for _, step := range p.Skipped {
 		planLine(&b, "skipped", step)
