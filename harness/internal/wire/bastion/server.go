@@ -151,7 +151,7 @@ func (s *Server) answer(conn net.Conn, e Estate) {
 	defer conn.Close()
 	// Close does not wait for a caller that sends nothing.
 	forget := context.AfterFunc(s.ctx, func() { _ = conn.SetReadDeadline(time.Now()) })
-	buffered := bufio.NewReaderSize(conn, operation.MostLine)
+	buffered := bufio.NewReader(conn)
 	var call Call
 	call, err := operation.ReadCall(buffered)
 	if !forget() || (err != nil && !errors.Is(err, operation.ErrNoCall)) {

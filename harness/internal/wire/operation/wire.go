@@ -51,10 +51,16 @@ func WriteCall(w io.Writer, c Call) error {
 // ErrNoCall is returned for input that is not a valid call.
 var ErrNoCall = hint.Add(errors.New("the request did not come from this version of firedrill"), "use the `firedrill` in the PATH of the runbook or shell")
 
-// ReadCall reads one call, which must fit into r's buffer. It returns ErrNoCall for invalid input, and the read error if there
+// ReadCall reads one call of at most MostLine bytes. It returns ErrNoCall for invalid input, and the read error if there
 // was no input.
 func ReadCall(r *bufio.Reader) (Call, error) {
-	text, err := r.ReadSlice('\n')
+	var text []byte
+	err := bufio.ErrBufferFull
+	for errors.Is(err, bufio.ErrBufferFull) && len(text) < MostLine {
+		var part []byte
+		part, err = r.ReadSlice('\n')
+		text = append(text, part...)
+	}
 	if len(text) == 0 {
 		return Call{}, err
 	}
