@@ -119,7 +119,7 @@ func measure(pipe *os.File) (unread, capacity int, err error) {
 func (o *outlet) pump() {
 	defer close(o.done)
 	to := struct{ io.Writer }{o.to} // a ReadFrom would keep a shared buffer while it waits
-	if _, err := io.Copy(to, o.ours); !errors.Is(err, os.ErrDeadlineExceeded) {
+	if _, err := io.Copy(gathering{to}, o.ours); !errors.Is(err, os.ErrDeadlineExceeded) {
 		return
 	}
 	_ = o.ours.SetReadDeadline(time.Time{})
@@ -130,6 +130,19 @@ func (o *outlet) pump() {
 	if _, err := io.CopyN(to, o.ours, int64(unread)); err == nil {
 		_, _ = io.CopyN(to, lingering{o.ours}, int64(capacity))
 	}
+}
+
+// gathering is a writer that pauses after a small piece of output, so that more can gather in the pipe. Each piece wakes several
+// processes on its way to the drill, and a traced script prints one for each command.
+type gathering struct{ to io.Writer }
+
+func (g gathering) Write(p []byte) (int, error) {
+	const small, pause = 2 << 10, 2 * time.Millisecond
+	n, err := g.to.Write(p)
+	if n < small {
+		<-time.After(pause)
+	}
+	return n, err
 }
 
 // lingering is a pipe whose reads wait at most child.OutputLinger.
