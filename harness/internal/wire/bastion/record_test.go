@@ -1,7 +1,9 @@
 package bastion
 
 import (
+	"bufio"
 	"context"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -83,5 +85,34 @@ func TestAnSSHCommandDoesNotWaitForOtherPackages(t *testing.T) {
 	trace, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(trace), "init os @") || strings.Contains(string(trace), "init net @") {
 		t.Errorf("want it to end after the init of os, and before that of net; got %v:\n%s", err, trace)
+	}
+}
+
+// scriptLog is an estate that keeps the lines of a script's connection, up to its result.
+type scriptLog chan []string
+
+func (l scriptLog) Do(_ context.Context, _ Call, s harness.Streams) (int, error) {
+	_, err := io.WriteString(s.Out, "begin\n")
+	var events []string
+	for lines := bufio.NewScanner(s.In); lines.Scan() && !strings.HasPrefix(lines.Text(), "{"); {
+		events = append(events, lines.Text())
+	}
+	l <- events
+	return 0, err
+}
+
+func TestAScriptsResultFollowsItsLastEvent(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	log := make(scriptLog, 1)
+	cmd := exec.CommandContext(t.Context(), self, "record", "script", "/bin/sh", "-c", "seq 100000 >/dev/fd/251")
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), SocketVariable + "=" + serve(t, log).Path()}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if got := len(<-log); got != 100000 {
+		t.Errorf("got %d events before the result, want 100000", got)
 	}
 }

@@ -35,15 +35,19 @@ const (
 func recordScript(argv []string) (code int) {
 	var end func(realstep.Result)
 	conn, err := unixsocket.Dial(Socket())
+	var queue *queued
 	if err == nil {
-		end, _ = realstep.Begin(conn, os.Getenv(realstep.ByVariable), realstep.Step{Kind: realstep.Script})
+		queue, err = queueWrites(conn)
+	}
+	if err == nil {
+		end, _ = realstep.Begin(queue, os.Getenv(realstep.ByVariable), realstep.Step{Kind: realstep.Script})
 	}
 	if end == nil {
 		_ = os.Setenv(tracerVariable, "none") // the name is valid
 		return Become(argv[0], argv...)
 	}
 
-	state, err := Run(func() (*os.Process, error) { return startTraced(argv, conn) })
+	state, err := Run(func() (*os.Process, error) { return startTraced(argv, queue) })
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "firedrill:", err)
 		return exitNotRun
@@ -56,17 +60,41 @@ func recordScript(argv []string) (code int) {
 	return code
 }
 
-// startTraced starts the shell. It kills the shell if the drill hangs up, because the drill has then refused a command.
-func startTraced(argv []string, drill io.ReadWriter) (*os.Process, error) {
-	var events, replies [2]int
-	if err := errors.Join(syscall.Pipe(events[:]), syscall.Pipe(replies[:])); err != nil {
+// queued is a connection whose writes go through the pipe of events. So the result follows the last event, also if the script has
+// not waited for a reply to it.
+type queued struct {
+	io.ReadCloser
+	io.Writer
+	events [2]int
+}
+
+func queueWrites(conn io.ReadWriteCloser) (*queued, error) {
+	q := &queued{ReadCloser: conn}
+	if err := syscall.Pipe(q.events[:]); err != nil {
 		return nil, err
 	}
-	for _, fd := range append(events[:], replies[:]...) {
+	syscall.CloseOnExec(q.events[0])
+	syscall.CloseOnExec(q.events[1])
+	q.Writer = os.NewFile(uintptr(q.events[1]), "events")
+	go func() { // it ends with this process
+		events := os.NewFile(uintptr(q.events[0]), "events")
+		_, _ = io.Copy(conn, events)
+		_, _ = io.Copy(io.Discard, events) // the drill has hung up
+	}()
+	return q, nil
+}
+
+// startTraced starts the shell. It kills the shell if the drill hangs up, because the drill has then refused a command.
+func startTraced(argv []string, drill *queued) (*os.Process, error) {
+	var replies [2]int
+	if err := syscall.Pipe(replies[:]); err != nil {
+		return nil, err
+	}
+	for _, fd := range replies {
 		syscall.CloseOnExec(fd)
 	}
 	err := errors.Join(
-		duplicate(replies[0], repliesDescriptor), duplicate(events[1], eventsDescriptor), duplicate(events[0], spareDescriptor),
+		duplicate(replies[0], repliesDescriptor), duplicate(drill.events[1], eventsDescriptor), duplicate(drill.events[0], spareDescriptor),
 		os.Setenv(tracerVariable, strconv.Itoa(os.Getpid())), os.Setenv(callerVariable, os.Getenv(realstep.PlaceVariable)),
 	)
 	if err != nil {
@@ -78,9 +106,7 @@ func startTraced(argv []string, drill io.ReadWriter) (*os.Process, error) {
 		return nil, err
 	}
 
-	// Both goroutines end with this process.
-	go func() { _, _ = io.Copy(drill, os.NewFile(uintptr(events[0]), "events")) }()
-	go func() {
+	go func() { // it ends with this process
 		_, _ = io.Copy(os.NewFile(uintptr(replies[1]), "replies"), drill)
 		_ = shell.Kill() // it has usually ended
 	}()
