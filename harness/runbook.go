@@ -15,6 +15,9 @@ type RunbookRecord struct {
 	Times []LineTime `json:"times,omitempty"` // in the order in which the lines first ran; absent in evidence of older versions
 	// Periods says when each line of Times ran, by the same index. It is absent in evidence of older versions.
 	Periods [][]Period `json:"periods,omitempty"`
+	// Recording says when a part of the runbook may have waited for the drill to record it. The periods do not overlap, and Times
+	// excludes them. It is absent in evidence of older versions.
+	Recording []Period `json:"recording,omitempty"`
 
 	// NetworkBytes is what the workstation and the hosts received while the runbook ran. It is 0 if it was not measured.
 	NetworkBytes int64 `json:"network_bytes,omitempty"`

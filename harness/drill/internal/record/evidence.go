@@ -397,6 +397,11 @@ func (r *Recorder) SetLineTimes(times []harness.LineTime, periods [][]harness.Pe
 	})
 }
 
+// SetRecording records when a runbook may have waited for the recording of its commands.
+func (r *Recorder) SetRecording(periods []harness.Period) {
+	r.update(func(ev *harness.Evidence) { ev.Runbook.Recording = periods })
+}
+
 // SetBackupJob records the state of the user's own backup job.
 func (r *Recorder) SetBackupJob(job harness.BackupJobRecord) {
 	r.update(func(ev *harness.Evidence) { ev.BackupJob = &job })

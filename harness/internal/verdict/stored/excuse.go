@@ -21,7 +21,7 @@ type excuse struct {
 
 // excuses are ordered by how directly the drill has observed them. Each takes the verdict without an excuse, and returns nil
 // unless it applies. A different version of etcd is not among them, because excuseVersion needs the cause.
-var excuses = []func(*harness.Evidence, harness.Verdict) *excuse{missingDependency, overload, fullEngineDisk, limitation}
+var excuses = []func(*harness.Evidence, harness.Verdict) *excuse{missingDependency, overload, slowRecording, fullEngineDisk, limitation}
 
 // findExcuse returns the first excuse that applies to a drill with this verdict, or nil.
 func findExcuse(ev *harness.Evidence, verdict harness.Verdict) *excuse {

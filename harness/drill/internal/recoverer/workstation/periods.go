@@ -3,6 +3,7 @@ package workstation
 import (
 	"cmp"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -25,11 +26,13 @@ func union(periods []harness.Period) (joined []harness.Period) {
 func subtract(periods, holes []harness.Period) (rest []harness.Period) {
 	holes = union(holes)
 	for _, p := range periods {
-		for _, hole := range holes {
-			if hole.To > p.From && hole.From < p.To {
-				rest = append(rest, harness.Period{From: p.From, To: hole.From})
-				p.From = hole.To
+		first := sort.Search(len(holes), func(i int) bool { return holes[i].To > p.From })
+		for _, hole := range holes[first:] {
+			if hole.From >= p.To {
+				break
 			}
+			rest = append(rest, harness.Period{From: p.From, To: hole.From})
+			p.From = hole.To
 		}
 		rest = append(rest, p)
 	}

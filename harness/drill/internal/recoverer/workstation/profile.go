@@ -10,14 +10,14 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
-	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/traced"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // profile records when each line of a runbook runs.
 type profile struct {
-	now     func() time.Duration
-	library map[string]bool // the lines whose time belongs to their callers
+	now      func() time.Duration
+	library  map[string]bool // the lines whose time belongs to their callers
+	overhead *overhead       // its time belongs to no line
 
 	mu         sync.Mutex
 	activities []activity // in the order in which they first began
@@ -59,6 +59,12 @@ func (p *profile) addCommand(e event) {
 
 // enter starts the clock of an activity, and returns the function that stops it.
 func (p *profile) enter(a activity) (leave func()) {
+	leaveAt := p.enterAt(a, p.now())
+	return func() { leaveAt(p.now()) }
+}
+
+// enterAt is like enter, with explicit times.
+func (p *profile) enterAt(a activity, from time.Duration) (leave func(at time.Duration)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if _, known := p.periods[a]; !known {
@@ -66,11 +72,10 @@ func (p *profile) enter(a activity) (leave func()) {
 		p.activities = append(p.activities, a)
 	}
 
-	from := p.now()
-	return func() {
+	return func(at time.Duration) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		p.periods[a] = append(p.periods[a], harness.Period{From: from, To: p.now()})
+		p.periods[a] = append(p.periods[a], harness.Period{From: from, To: at})
 	}
 }
 
@@ -91,8 +96,9 @@ func (p *profile) times() (times []harness.LineTime, ran [][]harness.Period) {
 		byPlace[place] = append(byPlace[place], subtract(p.periods[a], p.awaitedSessions(a))...)
 	}
 
+	recording := p.overhead.all()
 	for _, place := range places {
-		periods := union(byPlace[place])
+		periods := subtract(byPlace[place], recording)
 		if took := lengthOf(periods); took >= minLineTime {
 			times = append(times, harness.LineTime{Place: place, Command: p.commands[place].String(), Took: took})
 			ran = append(ran, coarsen(periods))
@@ -143,22 +149,26 @@ func (p *profile) awaitedSessions(a activity) (periods []harness.Period) {
 	return periods
 }
 
-// timeLine moves a shell's clock to a command. The zero event stops it.
-func (t *trace) timeLine(e event) {
+// timeLine moves a shell's clock to a command. The zero event stops it. at is when the shell reported it, or 0 for now.
+func (t *trace) timeLine(e event, at time.Duration) {
+	if t.profile == nil {
+		return
+	}
+	at = cmp.Or(at, t.profile.now())
 	if t.leave != nil {
-		t.leave()
+		t.leave(at)
 		t.leave = nil
 	}
 	// The clock of a message would run until the next foreground command, and so through a subshell that reads /dev/null, which
 	// files/trace.bash cannot tell from a background job.
-	if t.profile == nil || e.place == "" || traced.OnlyPrints(e.text) {
+	if e.place == "" || t.factsOf(e.text).onlyPrints {
 		return
 	}
 	a := activity{stack: e.place}
 	if isWait(e.text) {
 		a.kind = waitForJobs
 	}
-	t.leave = t.profile.enter(a)
+	t.leave = t.profile.enterAt(a, at)
 }
 
 // lineTimes returns the time spent per line of a script or a Markdown runbook, and per step for other runbooks.

@@ -34,7 +34,7 @@ func (s *timedScript) background(lines, text string) {
 
 func (s *timedScript) run(lines, text string, took time.Duration) {
 	s.background(lines, text)
-	s.trace.timeLine(event{place: stackOf(lines), text: text})
+	s.trace.timeLine(event{place: stackOf(lines), text: text}, 0)
 	s.now += took
 }
 
@@ -43,7 +43,7 @@ func (s *timedScript) session(lines string) (end func()) {
 }
 
 func (s *timedScript) lines() (lines []string) {
-	s.trace.timeLine(event{})
+	s.trace.timeLine(event{}, 0)
 	times, _ := s.trace.profile.times()
 	for _, l := range times {
 		lines = append(lines, fmt.Sprint(l.Place, " ", l.Took, " ", l.Command))

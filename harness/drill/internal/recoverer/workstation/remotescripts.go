@@ -108,6 +108,7 @@ func (d *remoteScripts) blame(f *recoverer.Failure, hung bool) {
 // traceRemote answers the call of a realstep.Script on a host. It returns when the script has ended, or must end.
 func (r *runner) traceRemote(host string, s harness.Streams) {
 	t := &trace{out: io.Discard, reply: s.Out, host: host, seen: &sightings{now: r.procedure.Recorder.Now}, rounds: map[string]int{}}
+	t.meter.overhead = r.overhead
 	events := &eventReader{lines: bufio.NewReaderSize(s.In, maxEvent), trace: t}
 	t.begin = func(step realstep.Step) func(*realstep.Result) {
 		step.Key = "" // a runbook may call it on one host after another

@@ -40,6 +40,7 @@ type runner struct {
 	listening   []string      // the machines' TCP ports before the fault
 
 	lineProfile, stepProfile *profile
+	overhead                 *overhead
 	failedLines              *failedLines // of this run
 
 	mu            sync.Mutex
@@ -59,6 +60,10 @@ func Hooks(rb *runbook.Runbook, p *recoverer.Procedure, cluster *layout.Cluster)
 	r.lineProfile = newProfile(p.Recorder.Now)
 	r.lineProfile.library = r.runbook.LibraryLines()
 	r.stepProfile = newProfile(p.Recorder.Now)
+	r.overhead = &overhead{now: p.Recorder.Now}
+	r.lineProfile.overhead = r.overhead
+	r.stepProfile.overhead = r.overhead
+	r.workstation.overhead = r.overhead
 	r.leaveStep = map[int]func(){}
 	r.sightings.now = p.Recorder.Now
 	r.workstation.missing = r.reported
@@ -219,6 +224,8 @@ func (r *runner) run(ctx context.Context, printer manual.Printer) (harness.Outpu
 		r.recordSkippedOnDebian()
 		r.recordLacks(ctx, first, all)
 		recorder, redact := r.procedure.Recorder, r.procedure.Site.Backups.Store.Secrets.Redact
+		r.overhead.collectObserved(ctx, r.workstation)
+		recorder.SetRecording(r.overhead.recorded())
 		recorder.SetLineTimes(r.lineTimes())
 		recorder.SetNetworkBytes(r.network.total(ctx, r.workstation))
 		recorder.SetFailedLines(r.failedLines.withoutSteps(recorder.Evidence().Steps), redact)

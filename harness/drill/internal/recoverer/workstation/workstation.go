@@ -42,14 +42,15 @@ type Workstation struct {
 	// Files are put on each machine by Equip, by path. A file that begins with "#!" is executable.
 	Files map[string]string
 
-	site    *site.Site
-	layout  *layout.Cluster
-	estate  bastion.Estate
-	missing func(realstep.Step)                  // takes the reports of calls and of missing things; nil: they are dropped
-	remote  func(host string, s harness.Streams) // traces a realstep.Script; nil: it runs untraced
-	profile *profile                             // nil: ssh sessions are not timed
-	open    context.Context                      // the context of every call
-	end     context.CancelFunc
+	site     *site.Site
+	layout   *layout.Cluster
+	estate   bastion.Estate
+	missing  func(realstep.Step)                  // takes the reports of calls and of missing things; nil: they are dropped
+	remote   func(host string, s harness.Streams) // traces a realstep.Script; nil: it runs untraced
+	profile  *profile                             // nil: ssh sessions are not timed
+	overhead *overhead                            // nil: calls are not timed
+	open     context.Context                      // the context of every call
+	end      context.CancelFunc
 
 	equipped sync.Map // has each machine as a key
 
@@ -197,6 +198,8 @@ type machineHandler struct {
 }
 
 func (l machineHandler) Do(ctx context.Context, c bastion.Call, s harness.Streams) (code int, err error) {
+	s, answered := l.w.overhead.watchCall(c, s)
+	defer answered()
 	if step, ok := realstep.Of(c); ok {
 		step, done := guess.Recorder{Site: l.w.site, Cluster: l.w.layout, Host: l.host}.Take(ctx, step)
 		if done {
