@@ -115,8 +115,8 @@ type Report struct {
 	ClusterIDBefore string            `json:"cluster_id_before,omitempty"` // hexadecimal
 	ClusterIDAfter  string            `json:"cluster_id_after,omitempty"`
 
-	// Delay is the most that other load on the machine may have added to the outage. The measurements include it. nil means none,
-	// or an unknown time if Unfit is set.
+	// Delay is the most that other load on the machine and the recording of a runbook may have added to the outage. The measurements
+	// include it. nil means none, or an unknown time if Unfit is set.
 	Delay *int64 `json:"delay_ms,omitempty"`
 	// Unfit lists the reasons why the timings are unreliable. Verdicts about data are not affected.
 	Unfit     []string `json:"unfit,omitempty"`

@@ -78,6 +78,10 @@ func pausedBetween(from, to time.Duration) func(*harness.Evidence, *book) {
 	}
 }
 
+func waitedForRecording(from, to time.Duration) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) { ev.Runbook.Recording = []harness.Period{{From: from, To: to}} }
+}
+
 var patient, impatient = check.OutageWithinLimit{Limit: time.Minute, WithoutOwnTime: true}, check.OutageWithinLimit{Limit: 2 * time.Second}
 
 var fair = check.OutageWithinLimit{Limit: impatient.Limit, WithoutOwnTime: true}
@@ -95,6 +99,10 @@ var outageCases = []judged{
 	{impatient, "beyond the limit, with a stall after the outage", normal(standstill(time.Minute, 10*time.Second)), harness.Violated},
 	{impatient, "beyond the limit on a crowded machine", normal(crowded(struckAt, endedAt)), harness.Inconclusive},
 	{impatient, "beyond the limit, on a machine that was crowded earlier", normal(crowded(0, time.Second)), harness.Violated},
+	{impatient, "beyond the limit by less than the recording, which never makes it pass", normal(waitedForRecording(struckAt, endedAt)), harness.Inconclusive},
+	{strict, "beyond the limit by more than the recording", normal(waitedForRecording(3*time.Second, 3900*time.Millisecond)), harness.Violated},
+	{impatient, "beyond the limit, with a slow recording after the outage", normal(waitedForRecording(endedAt, time.Minute)), harness.Violated},
+	{patient, "within the limit despite the recording", normal(waitedForRecording(struckAt, endedAt)), harness.Held},
 	{fair, "beyond the limit without firedrill's own time", normal(mark(harness.ProcedureBegan, 2210*time.Millisecond)), harness.Violated},
 	{fair, "beyond the limit only by firedrill's own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Held},
 	{impatient, "stored by a version that counted its own time", normal(mark(harness.ProcedureBegan, replacedAt)), harness.Violated},

@@ -11,7 +11,7 @@ import (
 )
 
 // OutageWithinLimit holds when the total outage is no longer than the user's limit. A longer outage is inconclusive if delays
-// from the load on this machine can explain the excess.
+// from the load on this machine, or from the recording of a runbook, can explain the excess.
 type OutageWithinLimit struct {
 	none
 	Limit time.Duration
@@ -49,11 +49,15 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 		case harness.Violated:
 			return violated(nil, "%s", detail)
 		}
+		if recording := recordingIn(ev, probes.Gaps...); recording > load.Lost+load.Slowed && load.Untimed == "" {
+			return notSeen("%s, perhaps because recording the runbook's commands took up to %s", detail, words.Seconds(recording))
+		}
 		return perhapsBecause(load, detail)
 	})
 }
 
-// DelayInOutage returns the most that this machine's load may have added to the time that counts against an RTO.
+// DelayInOutage returns the most that this machine's load and the recording of a runbook may have added to the time that
+// counts against an RTO.
 func DelayInOutage(ev *harness.Evidence, gaps []outage.Silence) time.Duration {
 	d, _ := OutageWithinLimit{WithoutOwnTime: true}.downtime(ev, gaps)
 	return d.Delay
@@ -80,7 +84,7 @@ func (c OutageWithinLimit) downtime(ev *harness.Evidence, gaps []outage.Silence)
 		load.Lost += inGap.Lost
 		load.Slowed += inGap.Slowed
 		load.Untimed = inGap.Untimed
-		added := inGap.Lost + inGap.Slowed
+		added := inGap.Lost + inGap.Slowed + recordingIn(ev, gap)
 		if inGap.ExplainsElection(ev.ElectionTimeout) {
 			added += timeoutsPerElection * ev.ElectionTimeout
 		}
@@ -90,4 +94,11 @@ func (c OutageWithinLimit) downtime(ev *harness.Evidence, gaps []outage.Silence)
 		d.Delay = d.Counted()
 	}
 	return d, load
+}
+
+func recordingIn(ev *harness.Evidence, gaps ...outage.Silence) (sum time.Duration) {
+	for _, gap := range gaps {
+		sum += outage.Recording(ev, gap.From, gap.To)
+	}
+	return sum
 }

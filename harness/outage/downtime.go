@@ -11,7 +11,7 @@ type Downtime struct {
 	Total    time.Duration // the sum of all gaps
 	Overhead time.Duration // the harness overhead in Total; see Own
 	Paused   time.Duration // the part of Total in which a game day was paused
-	Delay    time.Duration // the most that other load on the machine may have added
+	Delay    time.Duration // the most that other load on the machine and the recording of a runbook may have added
 
 	IsIncomplete bool // the outage was not seen to end, so Total is a lower bound
 	IsUnreliable bool // the drill's environment may have added any amount of time

@@ -35,7 +35,7 @@ func (r Result) Notes() []string {
 	return append(notes, r.quotas()...)
 }
 
-// toleratedDelay says how much time a busy machine lost in the runs that count; "" if none.
+// toleratedDelay says how much time the drill's environment may have added to the runs that count; "" if none.
 func (r Result) toleratedDelay() string {
 	var longest int64
 	for _, run := range lists.Filter(r.Runs, Run.Counts) {
@@ -44,7 +44,7 @@ func (r Result) toleratedDelay() string {
 	if longest == 0 {
 		return ""
 	}
-	return fmt.Sprintf("the machine was busy, which may have added up to %s to a counted run", plain(longest))
+	return fmt.Sprintf("other load or the recording of commands may have added up to %s to a counted run", plain(longest))
 }
 
 // quotas names the flags that members needed for the size of their database.
