@@ -1,8 +1,10 @@
 package page
 
 import (
+	"path"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
@@ -79,14 +81,21 @@ func (r *reader) spansOf(sections []string) (spans []span) {
 // tags has the brackets of the tags of templates and of HTML.
 var tags = [][2]string{{"{{", "}}"}, {"{%", "%}"}, {"<", ">"}}
 
-// withoutMarkup returns a line without its prompt. Outside code, it also removes the marker of a list or a quote, the tags around
-// the line, and backticks that enclose all of it.
+// continuations are the words with which an instruction goes on after its command, as in "`reboot` on each node". After any
+// other word, the command is the subject of a sentence.
+var continuations = strings.Fields("and as from on then to")
+
+// withoutMarkup returns a line without its prompt. Outside code, it also removes the marker of a list, a task or a quote, emphasis,
+// the tags around the line, and the backticks of a command that begins it.
 func withoutMarkup(text string, isCode bool) string {
 	for before := ""; text != before && !isCode; {
 		before = text
 		text = strings.TrimSpace(text)
-		if marker, rest, _ := strings.Cut(text, " "); strings.Trim(marker, ">-*+0123456789.)") == "" {
+		if marker, rest, _ := strings.Cut(text, " "); strings.Trim(marker, ">-*+0123456789.)[x]") == "" {
 			text = rest
+		}
+		if emphasized, ok := strings.CutPrefix(text, "**"); ok {
+			text = strings.Replace(emphasized, "**", "", 1)
 		}
 		for _, tag := range tags {
 			if _, rest, closed := strings.Cut(text, tag[1]); closed && strings.HasPrefix(text, tag[0]) {
@@ -96,9 +105,9 @@ func withoutMarkup(text string, isCode bool) string {
 				text = text[:at]
 			}
 		}
-		if code, isQuoted := strings.CutPrefix(text, "`"); isQuoted {
-			code, rest, _ := strings.Cut(code, "`")
-			if strings.Trim(rest, ".,;:") != "" {
+		if strings.HasPrefix(text, "`") {
+			code, rest, _ := strings.Cut(strings.TrimLeft(text, "`"), "`")
+			if next, _, _ := strings.Cut(strings.TrimLeft(rest, "`.,;:( "), " "); next != "" && !slices.Contains(continuations, next) {
 				return ""
 			}
 			text = code
@@ -108,12 +117,29 @@ func withoutMarkup(text string, isCode bool) string {
 }
 
 // functionWords occur in most sentences, and hardly ever as the argument of a command.
-var functionWords = strings.Fields("a an and are as be by can for from has have if in is it its not of or that the to when which will with")
+var functionWords = strings.Fields("a an and are as be by can for from has have if in is it its may must needs not of or should that the to when which will with")
+
+// isSentence reports whether a call's arguments read as prose. They have a function word that is no flag's value, begin with a
+// separator as in "tar - unpacks archives", or end a sentence.
+func isSentence(args []string) bool {
+	for i, arg := range args {
+		if slices.Contains(functionWords, arg) && (i == 0 || !strings.HasPrefix(args[i-1], "-")) {
+			return true
+		}
+	}
+	last, hasPeriod := strings.CutSuffix(args[len(args)-1], ".")
+	return args[0] == "-" || args[0] == "/" || (hasPeriod && strings.TrimRightFunc(last, unicode.IsLetter) != last)
+}
+
+// namesFile reports whether an argument has a file's extension, or is computed.
+func namesFile(arg string) bool {
+	return strings.ContainsFunc(path.Ext(arg), unicode.IsLetter) || strings.Contains(arg, "$")
+}
 
 // startsWithChange reports whether a line begins with a known program, and has a known change that does not read as a sentence.
 func startsWithChange(text string, isCode bool) bool {
 	if !isCode {
-		text, _, _ = strings.Cut(text, "`") // inline code is no substitution
+		text, _, _ = strings.Cut(text, " `") // inline code is no substitution
 	}
 	calls := callsIn(text)
 	isUnknown := func(c shellscan.Call) bool { return c.Action == shellscan.Other && c.Subcommand == "" }
@@ -122,15 +148,17 @@ func startsWithChange(text string, isCode bool) bool {
 		return false
 	}
 	return slices.ContainsFunc(calls, func(c shellscan.Call) bool {
-		isSentence := slices.ContainsFunc(c.Args, func(arg string) bool { return slices.Contains(functionWords, arg) })
 		switch {
 		case c.Action.Purpose() <= shellscan.Guard, isUnknown(c):
 			return false
 		case len(c.Args) == 0:
 			return c.Is(shellscan.Reboots)
-		case isCode && !c.Is(shellscan.RunsEtcd): // etcd also begins the rows of many tables
+		case c.Is(shellscan.RunsEtcd): // it has no operands, and its name begins many sentences and rows of output
+			return strings.ContainsAny(c.Args[0][:min(1, len(c.Args[0]))], "-$") && !isSentence(c.Args)
+		case isCode:
 			return true
 		}
-		return (hasShapeOfCommand(c) || len(c.Wrappers) > 0) && (!isSentence || strings.HasPrefix(c.Args[0], "-"))
+		isCommand := hasShapeOfCommand(c) || len(c.Wrappers) > 0 || c.Is(shellscan.Kills) || slices.ContainsFunc(c.Args, namesFile)
+		return isCommand && !isSentence(c.Args)
 	})
 }

@@ -34,6 +34,16 @@ func TestAChangeThatDoesNotRunIsListed(t *testing.T) {
 		"Then:\nroot@m1:~# systemctl daemon-reload":                                              2,
 		"> 1. ssh m1 reboot":                                                                     1,
 		"- ´systemctl start etcd´.":                                                              1,
+		"- [ ] ´systemctl stop etcd´":                                                            1,
+		"1. **´systemctl stop etcd´**":                                                           1,
+		"1. ´systemctl stop etcd´ on each node":                                                  1,
+		"´´´systemctl stop etcd´´´":                                                              1,
+		"Then:\ntar xzf a.tgz":                                                                   2,
+		"Then:\ncp backup $DIR":                                                                  2,
+		"Then:\npkill etcd":                                                                      2,
+		"Then:\ncp /root/a .":                                                                    2,
+		"Then:\netcd --name a":                                                                   2,
+		"Then:\nmv etcd etcd.´date +%s´":                                                         2,
 		"!!! note\n    kubectl delete pod etcd-m1":                                               2,
 		"´´´text\nNow:\netcd --force-new-cluster\n´´´":                                           3,
 		"´´´\nls\nmkdir data\n´´´":                                                               3,
@@ -52,6 +62,16 @@ func TestAChangeThatDoesNotRunIsListed(t *testing.T) {
 func TestProseIsNotListed(t *testing.T) {
 	const prose = `etcd stores its data in /var/lib/etcd
 etcd cluster members
+etcd data: /var/lib/etcd
+etcd v3.5/v3.6
+etcd - key-value store
+etcd --force-new-cluster is dangerous and rarely needed
+etcdctl snapshot restore creates new member IDs.
+systemctl stop etcd takes about 10 seconds.
+tar - unpacks archives
+rsync / scp
+chown needs root
+install etcd 3.5
 kubectl and kubeadm come with Kubernetes
 kubectl talks to an API server
 firedrill runs drills
@@ -74,6 +94,9 @@ rm -rf /var/lib/etcd
 # systemctl stop etcd`
 	if p, listed := listedIn(t, prose, Options{}); listed != nil {
 		t.Errorf("got %v, want nothing", p.Omitted)
+	}
+	if p, _ := listedIn(t, bash("$ docker ps\netcd  quay.io/coreos/etcd  Up"), Options{}); p.Strays != nil {
+		t.Errorf("got %v, want none in a command's output", p.Strays)
 	}
 }
 
