@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -85,10 +86,11 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 	for _, o := range d.page.Parsed.Omitted {
 		p.record.Omitted = append(p.record.Omitted, d.pagePart(o))
 	}
-	d.recordStrays(r.procedure.Recorder)
+	stoppedBefore := math.MaxInt
 	var open terminals
 	for i, step := range d.page.Parsed.Steps {
 		if !open.awaitBefore(i, d.page.Hosts[i]) {
+			stoppedBefore = min(stoppedBefore, step.Line)
 			first := page.Excerpt{Line: step.Line, Reason: "the runbook stopped before this line", Text: words.FirstLine(strings.TrimSpace(step.Text))}
 			p.record.Omitted = append(p.record.Omitted, d.pagePart(first))
 			continue
@@ -105,14 +107,18 @@ func (d pageDriver) run(ctx context.Context, r *runner, on shellsOn) {
 		}
 	}
 	open.crew.Wait()
+	d.recordStrays(r.procedure.Recorder, stoppedBefore)
 	r.procedure.Recorder.SetPage(p.record)
 }
 
 // recordStrays records the changes on the page that do not run. Their effects are unknown, so they can explain any failure.
-func (d pageDriver) recordStrays(recorder *record.Recorder) {
+// That excludes those after the line before which the runbook has stopped.
+func (d pageDriver) recordStrays(recorder *record.Recorder, stoppedBefore int) {
 	var places []string
 	for _, stray := range d.page.Parsed.Strays {
-		places = append(places, location.Format(d.runbook.Name, stray.Line))
+		if stray.Line < stoppedBefore || len(d.runbook.Options.MoreSections) > 0 { // several sections run in any order
+			places = append(places, location.Format(d.runbook.Name, stray.Line))
+		}
 	}
 	if len(places) == 0 {
 		return
