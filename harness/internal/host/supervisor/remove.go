@@ -8,5 +8,5 @@ import (
 
 // RemoveScript returns a command that removes a directory. Mount points cannot be removed, so it fails only if a file remains.
 func RemoveScript(dir string) string {
-	return fmt.Sprintf(`{ rm -rf %[1]s || [ -z "$(find %[1]s ! -type d 2>&1)" ]; }`, words.Quote(dir))
+	return fmt.Sprintf(`{ rm -rf %[1]s || [ -z "$(find %[1]s -type f 2>&1)" ]; }`, words.Quote(dir))
 }

@@ -153,3 +153,23 @@ func TestCopyPreserves(t *testing.T) {
 		t.Errorf("the link is %q, %v", target, err)
 	}
 }
+
+// refiller creates a file whenever it is written to.
+type refiller string
+
+func (file refiller) Write(p []byte) (int, error) {
+	return len(p), os.WriteFile(string(file), nil, 0o600)
+}
+
+func TestRemovalGoesOnAfterADirectoryThatStays(t *testing.T) {
+	dir := t.TempDir()
+	for _, name := range []string{"member/snap/db", "member/wal/log"} {
+		if err := os.MkdirAll(filepath.Join(dir, name), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	err := removeFiles(t.Context(), call{args: []string{"-rfv", "member"}, dir: dir, stdout: refiller(dir + "/member/snap/new")})
+	if _, gone := os.Stat(dir + "/member/wal"); err == nil || gone == nil {
+		t.Errorf("got %v and %v, want a failure, and that wal is removed", err, gone)
+	}
+}

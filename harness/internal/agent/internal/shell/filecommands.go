@@ -138,13 +138,17 @@ func (c call) remove(ctx context.Context, name string, tree bool, log io.Writer)
 		if err != nil {
 			return err
 		}
+		var errs []error // like the original, it goes on after an entry that must stay, such as a mount point
 		for _, e := range entries {
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			if err := c.remove(ctx, below(name, e.Name()), true, log); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return err
+			if err := c.remove(ctx, below(name, e.Name()), true, log); !errors.Is(err, fs.ErrNotExist) {
+				errs = append(errs, err)
 			}
+		}
+		if err := errors.Join(errs...); err != nil {
+			return err
 		}
 	}
 	if err = os.Remove(path); err == nil {
