@@ -259,6 +259,8 @@ func TestACallThatTheOriginalRefusesHasNoEffect(t *testing.T) {
 		"inspect " + etcd + " -o json":  lacks,
 		"pull --creds a:b etcd":         lacks,
 
+		"exec " + n.crictl(0, "ps -q --name kube-apiserver") + " true": lacks,
+
 		"-r unix:///var/run/dockershim.sock stop " + etcd: lacks,
 		"--image-endpoint tcp://localhost:1 ps":           lacks,
 	} {

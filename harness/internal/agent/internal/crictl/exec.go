@@ -36,7 +36,7 @@ func (c Command) exec(f flags) func([]string) error {
 		case !found.Running:
 			return fmt.Errorf("execing command in container %s: container is in CONTAINER_EXITED state", args[0])
 		case !found.isEtcd():
-			return fmt.Errorf("container %s is only listed: firedrill runs no container but etcd's", found.Name)
+			return unsupported("container %s is only listed: firedrill runs no container but etcd's", found.Name)
 		case *tty && !*interactive: // see stream in cmd/crictl/exec.go
 			return fmt.Errorf("execing command in container %.13s: tty=true must be specified with interactive=true", args[0])
 		case *tty && !c.AtTerminal:
