@@ -149,7 +149,8 @@ func (m *traceMeter) addEvent(field string) time.Duration {
 		return 0
 	}
 
-	began, sent := times[len(times)-2], times[len(times)-1]
+	began := times[len(times)-2]
+	sent := times[len(times)-1]
 	m.clock.sync(sent, m.overhead.now())
 	from := began - scriptStart
 	if len(times) == 4 {
