@@ -148,7 +148,7 @@ func starvedFailure(ev *harness.Evidence) string {
 	steps := slices.DeleteFunc(commandsOf(ev), func(s harness.StepRecord) bool { return s.By != "" && s.At+s.Took > ended })
 
 	// An ssh that times out before it reaches its host leaves no step.
-	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout {
+	if last := max(began, lastStepEnded(steps)); traced.Exits(failure.Command) && ended-last >= minTimeout && !followsOtherError(ev, failure) {
 		if reason := delay.StarvedAtTheEnd(machine, last, ended); reason != "" {
 			return reason
 		}
@@ -169,6 +169,14 @@ func starvedFailure(ev *harness.Evidence) string {
 		return delay.StarvedAtTheEnd(machine, began, ended)
 	}
 	return ""
+}
+
+// followsOtherError reports whether a script called `exit` after a command on the workstation had printed an error other than
+// a timeout.
+func followsOtherError(ev *harness.Evidence, exit harness.StepFailure) bool {
+	return exit.After != "" && slices.ContainsFunc(ev.FailedLines, func(l harness.FailedLine) bool {
+		return l.Place == exit.After && l.Output != "" && !delay.IsTimeout(l.ExitCode, l.FirstError+"\n"+l.Output)
+	})
 }
 
 // failedStep returns the step that caused a failure. For a script that called `exit`, this is the last step, provided that it
@@ -202,24 +210,33 @@ func lastStepEnded(steps []harness.StepRecord) (at time.Duration) {
 }
 
 // mayHaveTimedOut reports whether a failed step ends with the status or the message of a timeout. A step that took as long as
-// a timeout also counts, if it was silent or was killed, unless it only passes on the failure of a step that it ran.
+// a timeout also counts, if it was killed or was silent. If a silent step, such as the call of a script, has failed steps
+// within it, the last of those decides.
 func mayHaveTimedOut(ev *harness.Evidence, step harness.StepRecord) bool {
 	printed := strings.TrimSpace(step.Output.Stdout + "\n" + step.Output.Stderr)
-	reportsTimeout := delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed))
-	looksLikeTimeout := (printed == "" || step.ExitUnknown) && step.Took >= minTimeout
-	return hasFailed(step) && (reportsTimeout || (looksLikeTimeout && !passesOnFailure(ev, step)))
+	isLong := step.Took >= minTimeout
+	switch {
+	case !hasFailed(step):
+		return false
+	case delay.IsTimeout(step.Output.ExitCode, words.LastLine(printed)), isLong && step.ExitUnknown:
+		return true
+	case !isLong || printed != "":
+		return false
+	}
+	inner, ok := lastFailedWithin(ev, step)
+	return !ok || mayHaveTimedOut(ev, inner)
 }
 
-// passesOnFailure reports whether a step, such as the call of a script, ended with the status of the last step within it.
-func passesOnFailure(ev *harness.Evidence, outer harness.StepRecord) bool {
-	var last harness.StepRecord
+// lastFailedWithin returns the last command that failed on a step's host while that step ran, not counting `exit`.
+func lastFailedWithin(ev *harness.Evidence, outer harness.StepRecord) (last harness.StepRecord, ok bool) {
 	for _, s := range ev.Steps {
 		isWithin := s.Host == outer.Host && s.At > outer.At && s.At+s.Took <= outer.At+outer.Took
-		if isWithin && s.At > last.At {
+		if isWithin && s.At > last.At && s.Kind != harness.StepBlock && hasFailed(s) && !traced.Exits(s.Command) {
 			last = s
+			ok = true
 		}
 	}
-	return last.Output.ExitCode != 0 && last.Output.ExitCode == outer.Output.ExitCode && !last.Tolerated
+	return last, ok
 }
 
 // commandsOf returns the steps without the blocks of Markdown runbooks. A block has no output of its own and lasts as long as all

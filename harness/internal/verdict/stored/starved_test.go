@@ -361,6 +361,21 @@ func TestOverloadJudgesTheFailedCommandAndNotWhatSurroundsIt(t *testing.T) {
 	}
 	onWorkstation := failedWith(mistake, stalled(30, 61))
 	onWorkstation.Steps = nil
+	cleanedUp := func(ev *harness.Evidence) *harness.Evidence {
+		ev.Steps = append(ev.Steps, harness.StepRecord{Number: 3, By: "r.sh", Command: "rm -f a", At: 60 * time.Second})
+		return ev
+	}
+	tested := func(ev *harness.Evidence) *harness.Evidence {
+		ev.Steps[0].Tolerated = true
+		ev.Steps[0].Output.ExitCode = 2
+		return ev
+	}
+	afterLocal := func(output string) *harness.Evidence {
+		ev := gaveUp(succeeded(failedWith("", stalled(65, 80))))
+		ev.Procedure.Failure.After = "r.sh:4"
+		ev.FailedLines = []harness.FailedLine{{Place: "r.sh:4", ExitCode: 2, Output: output}}
+		return ev
+	}
 	for name, c := range map[string]struct {
 		ev   *harness.Evidence
 		want bool
@@ -373,6 +388,13 @@ func TestOverloadJudgesTheFailedCommandAndNotWhatSurroundsIt(t *testing.T) {
 		"a timeout in a block":                 {surrounded(harness.StepBlock, failedWith(deadline, stalled(30, 61))), true},
 		"a timeout and an exit in a block":     {surrounded(harness.StepBlock, gaveUp(failedWith(deadline, stalled(30, 61)))), true},
 		"a timeout in a called script":         {surrounded(harness.StepCommand, failedWith(deadline, stalled(30, 61))), true},
+
+		"a mistake in a script that cleans up":     {surrounded(harness.StepCommand, cleanedUp(failedWith(mistake, stalled(30, 61)))), false},
+		"a timeout in a script that cleans up":     {surrounded(harness.StepCommand, cleanedUp(failedWith(deadline, stalled(30, 61)))), true},
+		"a mistake in a script's condition":        {surrounded(harness.StepCommand, tested(failedWith(mistake, stalled(30, 61)))), false},
+		"a mistake on the workstation and an exit": {afterLocal("gpg: decryption failed: No secret key"), false},
+		"a timeout on the workstation and an exit": {afterLocal("ssh: connect to host m1 port 22: Connection timed out"), true},
+		"a silent failure there and an exit":       {afterLocal(""), true},
 	} {
 		if got := WasHindered(c.ev); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
