@@ -33,17 +33,21 @@ func (r Report) Downtime() outage.Downtime {
 	for _, gap := range r.Gaps {
 		d.Paused += time.Duration(r.paused(gap.From, gap.To)) * time.Millisecond
 	}
-	if r.Delay != nil {
+	switch {
+	case r.Delay != nil:
 		d.Delay = time.Duration(*r.Delay) * time.Millisecond
-	} else if len(r.Unfit) > 0 {
+	case len(r.Unfit) == 0:
+	case r.hasFinding(outageCheck, harness.Violated): // the check has found the delay to be shorter than the excess
+		d.Delay = max(0, d.Counted()-time.Duration(r.RTO+1)*time.Millisecond)
+	default:
 		d.IsUnreliable = true
 	}
 	return d
 }
 
 // isExcused reports whether the drill's environment may have hindered the recovery, so that no failure is the recovery's fault.
-func (r Report) isExcused() bool {
-	return slices.ContainsFunc(r.Findings, func(f harness.Finding) bool {
-		return f.Check == "procedure-completed" && f.Verdict == harness.Inconclusive
-	})
+func (r Report) isExcused() bool { return r.hasFinding("procedure-completed", harness.Inconclusive) }
+
+func (r Report) hasFinding(check string, verdict harness.Verdict) bool {
+	return slices.ContainsFunc(r.Findings, func(f harness.Finding) bool { return f.Check == check && f.Verdict == verdict })
 }
