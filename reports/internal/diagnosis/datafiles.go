@@ -54,7 +54,7 @@ func oldLogKept(d *drill) *mistake {
 
 		wasDamaged := func(e harness.HostExit) bool { return e.Host == host && e.At < restore.step.At && showsDamagedLog(e) }
 		isMixed := showsDamagedLog(*exit) && !slices.ContainsFunc(d.Exits, wasDamaged)
-		isApart := !inside(walDir, dataDir) && d.effectOn(host, dataDir, harness.ChangeModified) != nil
+		isApart := !inside(walDir, dataDir) && d.effectOn(host, dataDir, harness.ChangeModified, harness.ChangeCreated, harness.ChangeReplaced) != nil
 		if l != nil && (isMixed || isApart) {
 			return &mistake{
 				fmt.Sprintf("etcd on %s cannot start from the restored data, because old files of its write-ahead log remain in %s.", host, walDir),

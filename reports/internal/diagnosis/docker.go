@@ -25,7 +25,7 @@ const recreate = "A restarted container keeps its old settings. Recreate the con
 func dataDirIn(s harness.Settings, host string) string {
 	dir := setting(s, host, "data-dir")
 	seen := s.Hosts[host]
-	data := lists.Filter(seen.Files, func(f harness.FileAccess) bool { return f.Object == harness.ObjectData })
+	data := lists.Filter(seen.Files, func(f harness.FileAccess) bool { return f.Object == harness.ObjectData && f.Flag != "wal-dir" })
 	isOfPod := slices.ContainsFunc(seen.Supervision, func(s string) bool { return strings.HasPrefix(s, "kubelet:") || strings.HasPrefix(s, "pod:") })
 	if isOfPod || data == nil || slices.ContainsFunc(data, func(f harness.FileAccess) bool { return f.Path == dir }) {
 		return dir

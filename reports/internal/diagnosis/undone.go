@@ -22,7 +22,9 @@ func (d *drill) mayBeRefilled(dir string, remover *line) bool {
 			return true
 		case l.Program == "cp", l.Program == "mv":
 			return mayReach(l.target()) || l.flag("-t") != ""
-		case l.Program == "systemctl", l.Program == "journalctl", l.Program == "etcdctl" && !restores(l):
+		case l.Action == harness.ActionWrite && l.Writes != nil:
+			return false
+		case l.Program == "mkdir", l.Program == "systemctl", l.Program == "journalctl", l.Program == "etcdctl" && !restores(l):
 			return false
 		}
 		return does(harness.ActionCopy, harness.ActionMove, harness.ActionWrite, harness.ActionChange)(l)
@@ -51,10 +53,21 @@ func (d *drill) removal(host string) *harness.StepEffect {
 	}
 	aside := d.lineOf(e, empties(e.Name), removes)
 	back := d.lineOf(created, fills(e.Name))
-	if aside != nil && back != nil && back.target() != "" && inside(path.Clean(back.Operands[0]), path.Clean(aside.target())) {
+	if aside != nil && back != nil && undoes(back, aside) {
 		return nil
 	}
 	return e
+}
+
+// undoes reports whether back moves or copies what aside has moved. The target of aside is either the new name of the data, or a
+// directory that may have other data too.
+func undoes(back, aside *line) bool {
+	if back.target() == "" || aside.target() == "" {
+		return false
+	}
+	source := path.Clean(back.Operands[0])
+	isUnder := func(name string) bool { return inside(source, path.Join(aside.target(), name)) }
+	return source == path.Clean(aside.target()) || slices.ContainsFunc([]string{path.Base(aside.Operands[0]), "member", "*"}, isUnder)
 }
 
 // disabled returns the last disabling or masking of a unit of a host that was not enabled again, or nil.

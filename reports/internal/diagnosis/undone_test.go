@@ -22,6 +22,8 @@ func TestDeletedFilesAreTheCauseOnlyIfNothingPutThemBack(t *testing.T) {
 		"an archive":                {harness.StepCall{Program: "tar", Action: harness.ActionCopy}, false},
 		"an unknown program":        {harness.StepCall{Program: "put-back", Action: harness.ActionChange}, false},
 		"a copy elsewhere":          {harness.StepCall{Program: "cp", Operands: []string{"/a/db", "/b"}, Action: harness.ActionCopy}, true},
+		"a new directory":           {harness.StepCall{Program: "mkdir", Operands: []string{"/var/lib/etcd"}, Action: harness.ActionChange}, true},
+		"a tee elsewhere":           {harness.StepCall{Program: "tee", Writes: []string{"/etc/default/etcd"}, Action: harness.ActionWrite}, true},
 		"a new owner":               {harness.StepCall{Program: "chown", Operands: []string{"/var/lib/etcd"}, Action: harness.ActionChown}, true},
 	} {
 		g := NewWithT(t)
@@ -58,12 +60,22 @@ func TestDataThatWasMovedBackIsNotRemoved(t *testing.T) {
 	move := func(operands ...string) harness.StepCall {
 		return harness.StepCall{Program: "mv", Args: operands, Operands: operands, Action: harness.ActionMove}
 	}
-	for source, want := range map[string]bool{"/srv/aside": false, "/srv/restored": true} {
-		d := onM1([]harness.StepCall{move(harness.DataDir, "/srv/aside"), move(source, harness.DataDir)}, []harness.StepEffect{
+	for _, c := range []struct {
+		aside, source string
+		want          bool
+	}{
+		{"/srv/aside", "/srv/aside", false},
+		{"/srv/aside", "/srv/aside/member", false},
+		{"/srv/aside", "/srv/aside/*", false},
+		{"/srv/aside", "/srv/restored", true},
+		{"/srv/", "/srv/etcd", false},
+		{"/srv/", "/srv/restored", true},
+	} {
+		d := onM1([]harness.StepCall{move(harness.DataDir, c.aside), move(c.source, harness.DataDir)}, []harness.StepEffect{
 			{Object: harness.ObjectData, Name: harness.DataDir, Change: harness.ChangeRemoved},
 			{Object: harness.ObjectData, Name: harness.DataDir, Change: harness.ChangeCreated},
 		})
-		NewWithT(t).Expect(dataRemovedUnderEtcd(d) != nil).To(Equal(want), source)
+		NewWithT(t).Expect(dataRemovedUnderEtcd(d) != nil).To(Equal(c.want), "%+v", c)
 	}
 }
 
@@ -85,4 +97,16 @@ func TestAForcedRestartDoesNotShowThatTheSettingIsStillThere(t *testing.T) {
 	d.Starts = slices.Repeat([]harness.HostStart{{Host: "m1", EtcdStart: &harness.EtcdStart{Forced: true}}}, 2)
 	d.Starts[1].At = 1500 * time.Millisecond
 	NewWithT(t).Expect(forceLeft(d).text).To(HavePrefix("force-new-cluster was still set when etcd on m1 restarted"))
+}
+
+func TestAnOldLogApartIsNamedHoweverTheDataWasReplaced(t *testing.T) {
+	for _, change := range []harness.EffectChange{harness.ChangeModified, harness.ChangeCreated, harness.ChangeReplaced} {
+		g := NewWithT(t)
+		r := read(g, "testdata/old-log-kept.json.gz")
+		r.Evidence.Effects[0].Change = change
+		for i := range r.Evidence.Exits {
+			r.Evidence.Exits[i].Words = "wal: snapshot not found"
+		}
+		g.Expect(Find(r.Evidence, r.Findings, nil).ID).To(Equal("old-log-kept"), string(change))
+	}
 }
