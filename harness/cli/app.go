@@ -25,7 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/gameday"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -145,7 +145,7 @@ func (a *app) client() drillclient.Client {
 // work even if the configuration file is invalid.
 func (a *app) defaults(c *cobra.Command, _ []string) (err error) {
 	switch {
-	case os.Getenv(bastion.SocketVariable) != "", c.HasSubCommands():
+	case os.Getenv(realstep.SocketVariable) != "", c.HasSubCommands():
 	case c.Name() == "clean" && !c.Flags().Changed("runtime"):
 	case c.Parent().Name() == "manifest": // here --image is a firedrill image, but the default may be an etcd image
 	default:

@@ -22,6 +22,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // fakeEstate is an estate without a drill, for scripts: its hosts are the directories in hosts,
@@ -110,7 +111,7 @@ func (g *fakeEstate) Do(ctx context.Context, c bastion.Call, s harness.Streams) 
 }
 
 func (g *fakeEstate) kit(by, hosts string) operator.Kit {
-	return operator.Kit{Bin: filepath.Join(filepath.Dir(g.hosts), "bin"), Set: map[string]string{bastion.SocketVariable: g.socket, bastion.ByVariable: by, "FIREDRILL_HOSTS": hosts}}
+	return operator.Kit{Bin: filepath.Join(filepath.Dir(g.hosts), "bin"), Set: map[string]string{realstep.SocketVariable: g.socket, realstep.ByVariable: by, "FIREDRILL_HOSTS": hosts}}
 }
 
 // join lasts until the caller leaves or the game day is over.
@@ -287,8 +288,8 @@ func estate(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	ts.Check(d.open(ts.Getenv("WORK")))
 	ts.Defer(func() { ts.Check(d.close()) })
-	ts.Setenv(bastion.SocketVariable, d.server.Path())
-	ts.Setenv(bastion.ByVariable, "restore.sh")
+	ts.Setenv(realstep.SocketVariable, d.server.Path())
+	ts.Setenv(realstep.ByVariable, "restore.sh")
 	ts.Setenv(bastion.BackupsVariable, "s3://bucket/prefix")
 }
 
@@ -333,7 +334,7 @@ func TestAnInterruptedCopy(t *testing.T) {
 	copying := exec.Command(self)
 	copying.Args = []string{"firedrill", "host", "cp", "m1:/endless", "here"}
 	copying.Dir = desk
-	copying.Env = append(os.Environ(), bastion.SocketVariable+"="+d.server.Path())
+	copying.Env = append(os.Environ(), realstep.SocketVariable+"="+d.server.Path())
 	if err := copying.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -98,7 +98,7 @@ func printRootHelp(root *cobra.Command) {
 	w := root.OutOrStdout()
 	fmt.Fprintf(w, "%s\n", words.FirstLine(root.Long))
 	group := inDrillGroup
-	if os.Getenv(bastion.SocketVariable) == "" {
+	if os.Getenv(realstep.SocketVariable) == "" {
 		group = mainGroup
 		fmt.Fprintf(w, "Get started, in an empty directory:\n%s\n\n", root.Example)
 	}

@@ -27,7 +27,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/onenode"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // The test binary is the command, the agent and etcd too, as the command is.
@@ -209,7 +209,7 @@ func interrupt(ts *testscript.TestScript, neg bool, args []string) {
 	c := exec.CommandContext(ctx, program, args[3:]...)
 	c.Dir = ts.Getenv("WORK")
 	c.Env = append(os.Environ(), "TMPDIR="+ts.Getenv("TMPDIR"), "HOME="+ts.Getenv("HOME"), "DOCKER_HOST="+ts.Getenv("DOCKER_HOST"),
-		bastion.SocketVariable+"="+ts.Getenv(bastion.SocketVariable), bastion.ByVariable+"="+ts.Getenv(bastion.ByVariable))
+		realstep.SocketVariable+"="+ts.Getenv(realstep.SocketVariable), realstep.ByVariable+"="+ts.Getenv(realstep.ByVariable))
 	var said bytes.Buffer
 	c.Stderr = &said
 	printed, err := c.StdoutPipe()

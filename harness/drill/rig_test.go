@@ -26,6 +26,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/process"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -57,7 +58,7 @@ func ask(words []string) (code int) {
 	if len(args) > 0 && args[0] == "-n" {
 		streams.In, args = nil, args[1:]
 	}
-	code, err := bastion.Do(context.Background(), os.Getenv(bastion.SocketVariable), bastion.Call{By: os.Getenv(bastion.ByVariable), Verb: words[1], Args: args}, streams)
+	code, err := bastion.Do(context.Background(), os.Getenv(realstep.SocketVariable), bastion.Call{By: os.Getenv(realstep.ByVariable), Verb: words[1], Args: args}, streams)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "firedrill:", err)
 	}

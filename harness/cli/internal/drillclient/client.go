@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -28,7 +29,7 @@ func (cl Client) send(ctx context.Context, in io.Reader, out io.Writer, verb str
 		return err
 	}
 	resetSignals()
-	call := bastion.Call{By: os.Getenv(bastion.ByVariable), Verb: verb, Args: args}
+	call := bastion.Call{By: os.Getenv(realstep.ByVariable), Verb: verb, Args: args}
 	return cl.finish(bastion.Do(ctx, socket, call, harness.Streams{In: in, Out: out, Err: cl.Console.Err}))
 }
 
@@ -49,11 +50,11 @@ func (cl Client) finish(code int, err error) error {
 
 // drillSocket returns the socket of the drill that this process runs in.
 func drillSocket() (string, error) {
-	if socket := os.Getenv(bastion.SocketVariable); socket != "" {
+	if socket := os.Getenv(realstep.SocketVariable); socket != "" {
 		return socket, nil
 	}
 	return "", hint.Add(errors.New("no running drill was found: this command works only inside a runbook or a game day's shell"),
-		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; both set %s for the programs that they start", bastion.SocketVariable)
+		"use `firedrill run SCENARIO --runbook FILE` or, on a game day, `firedrill shell`; both set %s for the programs that they start", realstep.SocketVariable)
 }
 
 // resetSignals restores the default signal handling, because a shell aborts its script only if the running command was killed

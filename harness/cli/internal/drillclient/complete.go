@@ -13,6 +13,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // completionLimit is how long the Tab key may wait for the names of hosts.
@@ -20,7 +21,7 @@ const completionLimit = 2 * time.Second
 
 // hosts returns the hosts of the drill that this process runs in, or nil if it does not answer.
 func hosts(ctx context.Context) []bastion.Host {
-	socket := os.Getenv(bastion.SocketVariable)
+	socket := os.Getenv(realstep.SocketVariable)
 	if socket == "" {
 		return nil
 	}

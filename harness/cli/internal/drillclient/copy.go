@@ -14,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 func (cl Client) copyCommand() *cobra.Command {
@@ -64,7 +65,7 @@ func (cl Client) copy(ctx context.Context, from, to string, tree bool) error {
 		}
 	})
 	code, err := bastion.Copy{
-		Socket: socket, By: os.Getenv(bastion.ByVariable), Backups: os.Getenv(bastion.BackupsVariable),
+		Socket: socket, By: os.Getenv(realstep.ByVariable), Backups: os.Getenv(bastion.BackupsVariable),
 		From: from, To: to, Tree: tree, Streams: harness.Streams{In: cl.In, Out: cl.Console.Out, Err: cl.Console.Err},
 	}.Run(ctx)
 	cancel()

@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -41,7 +42,7 @@ func (m *Message) AddFlags(f *pflag.FlagSet) {
 }
 
 func socketFlag(f *pflag.FlagSet, socket *string) {
-	f.StringVar(socket, "socket", "", "the `path` of the game day's socket (default: $"+bastion.SocketVariable+", or detected if only one game "+
+	f.StringVar(socket, "socket", "", "the `path` of the game day's socket (default: $"+realstep.SocketVariable+", or detected if only one game "+
 		"day is running on this machine)")
 }
 
@@ -64,7 +65,7 @@ func (cl Client) Tell(c *cobra.Command, m Message, args []string) error {
 		return hint.Add(errors.New("--notice, --check, --done, --leave-it, --unpause and --stop apply to a running game day"),
 			"pass exactly one of these flags, without a scenario")
 	}
-	call := bastion.Call{By: cmp.Or(m.by, os.Getenv(bastion.ByVariable), userName()), Verb: verbs[0]}
+	call := bastion.Call{By: cmp.Or(m.by, os.Getenv(realstep.ByVariable), userName()), Verb: verbs[0]}
 	if m.stop != "" {
 		call.Args = []string{m.stop}
 	}
@@ -113,7 +114,7 @@ func userName() string { return cmp.Or(os.Getenv("USER"), os.Getenv("LOGNAME")) 
 
 // runningGameDay returns the socket of the running game day.
 func runningGameDay(socket string) (string, error) {
-	socket = cmp.Or(socket, os.Getenv(bastion.SocketVariable))
+	socket = cmp.Or(socket, os.Getenv(realstep.SocketVariable))
 	if socket != "" {
 		return socket, nil
 	}

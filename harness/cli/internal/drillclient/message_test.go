@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operator"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // The only running game day is found by itself. Of several, the user names the socket.
@@ -22,7 +23,7 @@ func TestTheOnlyRunningGameDayIsFound(t *testing.T) {
 		}
 	})
 	t.Setenv("TMPDIR", dir)
-	t.Setenv(bastion.SocketVariable, "")
+	t.Setenv(realstep.SocketVariable, "")
 	open := func(drill string, listen func(string) (*bastion.Server, error)) (path string, end func()) {
 		t.Helper()
 		desk, err := operator.OpenDesk("", drill)
@@ -60,11 +61,11 @@ func TestTheOnlyRunningGameDayIsFound(t *testing.T) {
 	if path, err := runningGameDay("/x.sock"); err != nil || path != "/x.sock" {
 		t.Errorf("%s, %v", path, err)
 	}
-	t.Setenv(bastion.SocketVariable, "/y.sock")
+	t.Setenv(realstep.SocketVariable, "/y.sock")
 	if path, err := runningGameDay(""); err != nil || path != "/y.sock" {
 		t.Errorf("%s, %v", path, err)
 	}
-	t.Setenv(bastion.SocketVariable, "")
+	t.Setenv(realstep.SocketVariable, "")
 	endFirst()
 	if path, err := runningGameDay(""); err != nil || path != second {
 		t.Errorf("%s, %v, and %s is on", path, err, second)

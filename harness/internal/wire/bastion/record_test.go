@@ -42,7 +42,7 @@ func forced(t *testing.T, socket, command, input string) string {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), self, "record", "ssh")
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), SocketVariable + "=" + socket, realstep.PlaceVariable + "=r.sh:3", "SSH_ORIGINAL_COMMAND=" + command}
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), realstep.SocketVariable + "=" + socket, realstep.PlaceVariable + "=r.sh:3", "SSH_ORIGINAL_COMMAND=" + command}
 	var out, errOut strings.Builder
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errOut
 	if err := cmd.Run(); cmd.ProcessState == nil {
@@ -81,7 +81,7 @@ func TestAnSSHCommandIsRecordedAndRunsAsItWould(t *testing.T) {
 
 func TestAnSSHCommandDoesNotWaitForOtherPackages(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "record", "ssh")
-	cmd.Env = []string{"GODEBUG=inittrace=1", "SSH_ORIGINAL_COMMAND=:", SocketVariable + "=" + filepath.Join(t.TempDir(), "no-drill")}
+	cmd.Env = []string{"GODEBUG=inittrace=1", "SSH_ORIGINAL_COMMAND=:", realstep.SocketVariable + "=" + filepath.Join(t.TempDir(), "no-drill")}
 	trace, err := cmd.CombinedOutput()
 	if err != nil || !strings.Contains(string(trace), "init os @") || strings.Contains(string(trace), "init net @") {
 		t.Errorf("want it to end after the init of os, and before that of net; got %v:\n%s", err, trace)
@@ -108,7 +108,7 @@ func TestAScriptsResultFollowsItsLastEvent(t *testing.T) {
 	}
 	log := make(scriptLog, 1)
 	cmd := exec.CommandContext(t.Context(), self, "record", "script", "/bin/sh", "-c", "seq 100000 >/dev/fd/251")
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), SocketVariable + "=" + serve(t, log).Path()}
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), realstep.SocketVariable + "=" + serve(t, log).Path()}
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}

@@ -102,7 +102,7 @@ func listen(path string) (*Server, error) {
 	return s, nil
 }
 
-// Path returns the absolute path of the socket: the value of SocketVariable.
+// Path returns the absolute path of the socket: the value of realstep.SocketVariable.
 func (s *Server) Path() string { return s.listener.Addr().String() }
 
 // Serve takes calls, several at a time, and returns when all have ended after Close. A panic

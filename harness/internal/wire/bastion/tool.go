@@ -44,7 +44,7 @@ func Main(args []string) (ran bool) {
 			os.Exit(code)
 		}
 	}
-	socket := os.Getenv(SocketVariable)
+	socket := os.Getenv(realstep.SocketVariable)
 	isTool := len(args) > 0 && slices.Contains(operation.Tools, filepath.Base(args[0]))
 	alreadyReported := isTool && filepath.Dir(args[0]) == reportedDir
 	isTabCompletion := len(args) > 1 && strings.HasPrefix(args[1], "__complete")
@@ -75,7 +75,7 @@ func (t tool) run() (code int, ran bool) {
 	var ended error // the call's error; valid once over is closed
 	go func() {
 		defer close(over)
-		call := Call{By: os.Getenv(ByVariable), Verb: Tool, Args: append([]string{t.name}, password.MaskArgs(t.args)...)}
+		call := Call{By: os.Getenv(realstep.ByVariable), Verb: Tool, Args: append([]string{t.name}, password.MaskArgs(t.args)...)}
 		call = realstep.WithPlace(call, os.Getenv(realstep.PlaceVariable))
 		_, ended = Do(context.Background(), t.socket, call, harness.Streams{In: ending, Out: &onFirst{then: sync.OnceFunc(func() { close(begins) })}})
 	}()

@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // playTool is a tool of a test's: a shell with this script.
@@ -60,7 +61,7 @@ func called(t *testing.T, socket string, args ...string) *exec.Cmd {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), bin, args...)
-	cmd.Env = append(os.Environ(), SocketVariable+"="+socket, ByVariable+"=ann", "ETCDCTL="+bin)
+	cmd.Env = append(os.Environ(), realstep.SocketVariable+"="+socket, realstep.ByVariable+"=ann", "ETCDCTL="+bin)
 	return cmd
 }
 

@@ -8,20 +8,12 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/operation"
-	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// The environment variables by which a program finds the drill that it runs in.
-const (
-	// SocketVariable holds the path of the Server's socket.
-	SocketVariable = realstep.SocketVariable
-	// ByVariable holds the caller's name: a script such as "restore.sh", or the name of a shell on a game day.
-	ByVariable = realstep.ByVariable
-	// BackupsVariable holds where the backups are: a directory, or s3://BUCKET/PREFIX.
-	BackupsVariable = "FIREDRILL_BACKUPS"
-)
+// BackupsVariable tells a program in a drill where the backups are: a directory, or s3://BUCKET/PREFIX.
+const BackupsVariable = "FIREDRILL_BACKUPS"
 
 // ByCompletion is the value of Call.By in calls made for shell tab completion.
 const ByCompletion = "completion"

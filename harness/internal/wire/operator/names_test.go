@@ -6,16 +6,17 @@ import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/bastion"
+	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
 )
 
 // A desk says where the bastion is by the names that those who look for it know. Neither package
 // may know the other.
 func TestNamesAgree(t *testing.T) {
-	if BastionVariable != bastion.SocketVariable || ByVariable != bastion.ByVariable || maxSocket != bastion.MostPath {
+	if BastionVariable != realstep.SocketVariable || ByVariable != realstep.ByVariable || maxSocket != bastion.MostPath {
 		t.Error("the two packages mean different things")
 	}
 	set := (&Desk{dir: "/d"}).Kit(Facts{Bastion: "/d/x.sock", By: "ann", Backups: "/d/backups"}).Set
-	for name, value := range map[string]string{bastion.SocketVariable: "/d/x.sock", bastion.ByVariable: "ann", bastion.BackupsVariable: "/d/backups"} {
+	for name, value := range map[string]string{realstep.SocketVariable: "/d/x.sock", realstep.ByVariable: "ann", bastion.BackupsVariable: "/d/backups"} {
 		if set[name] != value {
 			t.Errorf("%s is %q, want %q", name, set[name], value)
 		}

@@ -166,13 +166,13 @@ func (w *Workstation) Exec(ctx context.Context, by string, argv []string, s harn
 	if err != nil {
 		return 0, err
 	}
-	atHome := []string{bastion.SocketVariable + "=" + realhost.BastionSocket, "sh", "-c", `cd && exec "$@"`, "sh"}
+	atHome := []string{realstep.SocketVariable + "=" + realhost.BastionSocket, "sh", "-c", `cd && exec "$@"`, "sh"}
 	return h.Exec(ctx, slices.Concat(as(w.layout.SSHUser, by), atHome, argv), s)
 }
 
 // as returns the beginning of a command that runs as a user. More variables may follow.
 func as(user, by string) []string {
-	return []string{"sh", "-c", `exec setpriv --reuid "$0" --regid "$(id -g "$0")" --init-groups --reset-env "$@"`, user, "/usr/bin/env", "LANG=C.UTF-8", bastion.ByVariable + "=" + by}
+	return []string{"sh", "-c", `exec setpriv --reuid "$0" --regid "$(id -g "$0")" --init-groups --reset-env "$@"`, user, "/usr/bin/env", "LANG=C.UTF-8", realstep.ByVariable + "=" + by}
 }
 
 // answer answers a call from a host, or from the workstation.
