@@ -1,6 +1,8 @@
 package workstation
 
 import (
+	"strings"
+
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/command"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
@@ -43,9 +45,12 @@ func (t *trace) factsOf(text string) commandFacts {
 // awaitedRuns is how often a quick command waits for the drill at one place. Package effects inspects the host after as many runs.
 const awaitedRuns = 10
 
-// replyTo returns the line that lets a command begin. With "n", files/trace.bash does not wait before its next runs.
-func (t *trace) replyTo(e event) string {
-	if e.function || !t.factsOf(e.text).isQuick {
+// replyTo returns the line that lets a command begin. With "n" and the time at which the event's trap began, files/trace.bash
+// does not wait before the command's next runs. That time identifies the event, because another process of the script, such as the
+// other end of a pipeline, may read the line.
+func (t *trace) replyTo(e event, times string) string {
+	stamps := strings.Fields(times) // see traceMeter.addEvent
+	if len(stamps) < 2 || e.function || !t.factsOf(e.text).isQuick {
 		return "\n"
 	}
 	if t.awaited == nil {
@@ -55,5 +60,5 @@ func (t *trace) replyTo(e event) string {
 	if t.awaited[e.place+" "+e.text] <= awaitedRuns {
 		return "\n"
 	}
-	return "n\n"
+	return "n" + stamps[len(stamps)-2] + "\n"
 }

@@ -135,6 +135,26 @@ func TestALoopOnAHostWaitsOnlyForCommandsThatWork(t *testing.T) {
 	g.Expect(steps[len(steps)-1]).To(Equal("s.sh:4 test $i -lt 50=1"))
 }
 
+// The parts of a pipeline read their replies from one pipe, so each can get one that is meant for another.
+func TestAReplyForAnotherCommandEndsNoWait(t *testing.T) {
+	var reply strings.Builder
+	other := newMeteredScript()
+	other.trace.reply = &reply
+	other.trace.begin = func(realstep.Step) func(*realstep.Result) { return func(*realstep.Result) {} }
+	for range awaitedRuns + 1 {
+		reply.Reset()
+		other.run(1, "key=a", time.Millisecond, 0)
+	}
+	log := inBash(t, "BASH_ENV=./trace.bash bash s.sh 250<replies 251>&1", map[string]string{
+		"s.sh": "for i in 1 2; do touch file; done\n", "replies": strings.Repeat(reply.String(), 4),
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"),
+	})
+
+	g := NewWithT(t)
+	g.Expect(reply.String()).To(HavePrefix("n"))
+	g.Expect(strings.Count(log, separator+separator+"touch file")).To(Equal(2), log)
+}
+
 func TestAScriptMayCloseTheDescriptorOfTheTrapsErrors(t *testing.T) {
 	runScript(t, "bash", "set -e; exec 249>&-; echo one; echo two")
 }
