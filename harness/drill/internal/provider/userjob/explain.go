@@ -55,7 +55,7 @@ func (j *Job) explain(ctx context.Context, a attempt) error {
 
 // trace repeats a host's run with tracing. If mayLack is set, it also records the job's missing dependencies.
 func (j *Job) trace(ctx context.Context, h jobHost, r result, mayLack bool) (jobtrace.Run, *harness.JobTrace, error) {
-	var reports unreached
+	var reports reported
 	if mayLack {
 		for _, machine := range j.site.Hosts.WithOthers() {
 			reports.listen(ctx, machine, guess.Recorder{Site: j.site, Cluster: j.cluster, Host: machine.Name()})

@@ -25,35 +25,45 @@ import (
 // maxSightings limits the reports of missing dependencies of one kind, because a job may fail to find thousands of files.
 const maxSightings = 100
 
-// unreached collects the names and the addresses that a job could not reach.
-type unreached struct {
+// reported collects what the hosts report during a job's run, even if the job discards the error: the names and the addresses that
+// it could not reach, and the calls that an imitation lacks.
+type reported struct {
 	mu   sync.Mutex
 	seen []harness.Sighting
 }
 
-// listen starts collecting a host's reports of unreachable addresses.
-func (u *unreached) listen(ctx context.Context, h harness.Host, guesses guess.Recorder) {
+// listen starts collecting a host's reports.
+func (r *reported) listen(ctx context.Context, h harness.Host, guesses guess.Recorder) {
 	ctx = context.WithoutCancel(ctx) // the host's later guesses arrive here too
 	h.(realhost.Host).HandleCalls(func(conn net.Conn) {
-		_ = bastion.Answer(ctx, conn, reportsOf{u, guesses}) // Do does not fail
+		_ = bastion.Answer(ctx, conn, reportsOf{r, guesses}) // Do does not fail
 	})
 }
 
 // reportsOf handles the reports from one host. It sends no reply, which lets the caller continue.
 type reportsOf struct {
-	to      *unreached
+	to      *reported
 	guesses guess.Recorder
 }
 
 func (r reportsOf) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
 	report, _ := realstep.Of(c)
 	report, _ = r.guesses.Take(ctx, report)
-	if report.Kind == realstep.Unreached {
-		missing := harness.Lack{Kind: harness.LacksNetwork, Name: report.Title, Host: r.guesses.Host}
-		r.to.mu.Lock()
-		defer r.to.mu.Unlock()
-		r.to.seen = append(r.to.seen, harness.Sighting{Missing: missing, Program: report.Key, Args: withoutURLPaths(report.Key, report.Command)})
+	s := harness.Sighting{Missing: harness.Lack{Name: report.Title, Host: r.guesses.Host}}
+	switch {
+	case report.Kind == realstep.Unreached:
+		s.Missing.Kind = harness.LacksNetwork
+		s.Program = report.Key
+		s.Args = withoutURLPaths(report.Key, report.Command)
+	case report.Kind == realstep.Lack && report.Key == string(harness.LacksProgram):
+		s.Missing.Kind = harness.LacksProgram
+		s.Program, _, _ = strings.Cut(report.Title, " ") // as in "kubelet with flags"
+	default:
+		return 0, nil
 	}
+	r.to.mu.Lock()
+	defer r.to.mu.Unlock()
+	r.to.seen = append(r.to.seen, s)
 	return 0, nil
 }
 
@@ -69,10 +79,10 @@ func withoutURLPaths(program, args string) string {
 	return webURL.ReplaceAllString(args, "$1")
 }
 
-func (u *unreached) all() []harness.Sighting {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return slices.Clone(u.seen)
+func (r *reported) all() []harness.Sighting {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.seen)
 }
 
 // sightingsIn returns the dependencies that a job's output reports as missing, in order.
