@@ -71,7 +71,7 @@ func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) [
 	case verdict == harness.Inconclusive && d.IsIncomplete:
 		detail = "the outage was not measured"
 	case verdict == harness.Inconclusive:
-		detail += ", but the machine was busy"
+		detail += ", but other load or the recording of commands may explain the excess"
 	}
 	return withOutcome(findings, outageCheck, verdict, detail)
 }
