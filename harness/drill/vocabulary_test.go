@@ -69,6 +69,8 @@ func TestSettingsAreNotMistakenForCode(t *testing.T) {
 		"an account with roles":       {"- name: robot\n  roles: [root]\n  pin: qzvkwmxplrtb\n", false},
 		"a setting under a condition": {"#!/bin/bash\nf() {\n  :\n}\nif true; then\n  UNSEAL=qzvkwmxplrtb\nfi\n", false},
 		"a setting after a short one": {"f() { :; }\ncase $1 in\n*)\n  UNSEAL=qzvkwmxplrtb\nesac\n", false},
+		"an account with a full name": {"- name: Backup robot\n  shell: /bin/bash\n  roles: [ops]\n  pin: qzvkwmxplrtb\n", false},
+		"a task for a shell":          {"- name: Stop it\n  shell: pkill zorblingly\n", true},
 		"a task":                      {"- name: Stop it\n  tags: stop\n  systemd:\n    name: zorblingly\n", true},
 		"a function's variable":       {"stop() {\n  kind=zorblingly\n}\n", true},
 	} {

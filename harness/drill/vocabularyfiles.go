@@ -13,11 +13,11 @@ var (
 	flagList    = lazyregexp.New(`(^|[\s"'])--[a-z]{3}`)
 	// assignment matches a line of a script that sets a variable.
 	assignment = lazyregexp.New(`^\s*((export|readonly|declare( +-\w+)*) +)?\w+=`)
-	// codeFile matches the text of a script, or of a file with Ansible's tasks. An account may have a name, a shell and roles too,
-	// but a task's name is a sentence.
+	// codeFile matches the text of a script, or of a file with Ansible's tasks. An account may have a name and a shell too,
+	// but a task's name is a sentence, and its shell has arguments.
 	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^(?:- |- name: .*\n(?:  .*\n)*?  )` +
 		`(block|include_\w+|import_\w+|(ansible|community)\.[\w.]+):|^- hosts:|^- name: \S+ [^\s#].*\n(?:  .*\n)*?  ` +
-		`(tasks|roles|when|register|become|delegate_to|shell|command|systemd|service|copy|file|template|stat|uri|wait_for|set_fact|debug|assert|fail):`)
+		`((tasks|when|register|become|delegate_to|command|systemd|service|copy|file|template|stat|uri|wait_for|set_fact|debug|assert|fail):|shell: ([|>]|\S+ \S))`)
 
 	variableUse = lazyregexp.New(`\$\{?[A-Z_]+\b`)
 	// plainPath captures a path of ordinary names, also after a variable or in a bucket. The path of a web address does not match.
