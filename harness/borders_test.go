@@ -49,7 +49,7 @@ var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/te
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}
 
 // realHosts are the packages that describe real hosts.
-var realHosts = []string{"ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/host/realhost", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
+var realHosts = []string{"ours/harness/internal/host/etcdfiles", "ours/harness/internal/layout/dockerconfig", "ours/harness/internal/layout/etcdstart", "ours/harness/internal/host/realhost", "ours/harness/internal/layout", "ours/harness/internal/kube/podimage", "ours/harness/internal/layout/staticpod", "ours/harness/internal/host/supervisor"}
 
 // siteOfADrill are the packages that hold the hosts and the backups of a drill.
 var siteOfADrill = inDrill("site", "backups", "disks", "database")

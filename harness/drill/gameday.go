@@ -29,14 +29,9 @@ type GameDay struct {
 	// report's path, or "" if writing failed. If Paper is nil, no report is written.
 	Paper func(reports.Report) string
 
-	gameDayHost
-}
-
-// gameDayHost is the part of a GameDay that only the firedrill command sets. It is no part of the API, because it has an
-// internal type.
-type gameDayHost struct {
 	// Open is called when the team can join. It tells the players how to connect, and starts serving the dashboard. It must
 	// return promptly, and ctx covers only this call. An error ends the drill. The exercise remains valid after the drill.
+	// Only the firedrill command can set it, because it has an internal type.
 	Open func(ctx context.Context, e gameday.Exercise, socket string) error
 }
 

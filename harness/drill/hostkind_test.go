@@ -13,10 +13,10 @@ import (
 )
 
 // knowsKind matches the files of the planner, and of the code for one kind of host.
-var knowsKind = regexp.MustCompile(`^(options|checks|clusterfacts|realhosts|review)\.go$|^internal/(provider|preview|lack/scope|recoverer/workstation)/|/team/realhosts\.go$`)
+var knowsKind = regexp.MustCompile(`^(options|checks|cluster|realhosts|review)\.go$|^internal/(provider|preview|lack/scope|recoverer/workstation)/|/team/realhosts\.go$`)
 
 // tellsKind matches the names from which the kind of host can be told.
-var tellsKind = regexp.MustCompile(`(?i)layout|realhost|realhost|\b(is)?real\b|workstation|plain\.|^atDesk$|\(atDesk\)|opts\.Cluster|plan\.runbook`)
+var tellsKind = regexp.MustCompile(`(?i)layout|realhost|\b(is)?real\b|workstation|plain\.|^atDesk$|\(atDesk\)|opts\.Cluster|plan\.runbook`)
 
 func TestFewLinesAskForTheKindOfHost(t *testing.T) {
 	const maxLines = 5
@@ -41,7 +41,8 @@ func kindQuestions(file *ast.File) (found []ast.Expr) {
 	ask := func(all ...ast.Expr) {
 		for _, e := range all {
 			inLast := len(found) > 0 && e.Pos() < found[len(found)-1].End()
-			if !inLast && tellsKind.MatchString(types.ExprString(e)) {
+			isForAll := strings.HasPrefix(types.ExprString(e), "layout.CheckQuota(") // every kind of host has a quota
+			if !inLast && !isForAll && tellsKind.MatchString(types.ExprString(e)) {
 				found = append(found, e)
 			}
 		}

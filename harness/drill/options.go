@@ -117,19 +117,16 @@ type Options struct {
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
-	commandOptions
-	engine       layout.Engine // see planWithImages
-	skipsRunbook bool          // see ValidateWithoutRunbook
-}
+	// Only the firedrill command can set the next two fields, whose types are internal.
 
-// commandOptions are the Options that only the firedrill command sets. They are no part of the API, because their types are
-// internal.
-type commandOptions struct {
 	// Cache keeps the files of the cluster and the runbooks while drills are planned; it may be nil. Run ignores it, so a drill
 	// has the files as they are when it starts.
 	Cache *memo.Cache
 	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
 	PreloadInfo *dataset.Info
+
+	engine       layout.Engine // see planWithImages
+	skipsRunbook bool          // see ValidateWithoutRunbook
 }
 
 // RunbookOptions configures how a runbook is run in system containers.

@@ -23,7 +23,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/kubelet"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/lifecycle"
 	"github.com/etcd-firedrill/firedrill/harness/internal/agent/internal/shell"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/slowdown"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
@@ -239,7 +239,7 @@ func (a *Agent) do(ctx context.Context, req request, s harness.Streams) (code in
 	case verbSlowdown:
 		_, err = fmt.Fprint(s.Out, slowdown.Measure())
 	case verbInspect:
-		var state realhost.EtcdFiles
+		var state etcdfiles.State
 		if state, err = a.files.Inspect(ctx, req.Query); err == nil {
 			err = json.NewEncoder(s.Out).Encode(state)
 		}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/hashicorp/yamux"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/relay"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -47,7 +47,7 @@ const (
 	verbWatch        verb = "watch" // every lifecycle.Status as JSON
 	verbConditions   verb = "conditions"
 	verbDiskSpace    verb = "disk-space" // outputs a harness.DiskUsage as JSON
-	verbInspect      verb = "inspect"    // outputs a realhost.EtcdFiles as JSON
+	verbInspect      verb = "inspect"    // outputs a etcdfiles.State as JSON
 	verbSlowdown     verb = "slowdown"   // outputs the result of slowdown.Measure
 	verbLog          verb = "log"
 	verbStartEtcd    verb = "start-etcd"
@@ -75,8 +75,8 @@ type request struct {
 	Address string      `json:"address,omitempty"`
 	Signal  int         `json:"signal,omitempty"`
 
-	Query      realhost.FileQuery `json:"query,omitzero"`
-	Conditions *conditions        `json:"conditions,omitempty"`
+	Query      etcdfiles.Query `json:"query,omitzero"`
+	Conditions *conditions     `json:"conditions,omitempty"`
 }
 
 func (r request) send(w io.Writer) error {

@@ -11,13 +11,13 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 )
 
 // host has one file, and an etcd that accepts connections and never answers.
 type host struct {
 	*sitetest.Host
-	file        realhost.File
+	file        etcdfiles.File
 	etcd        net.Listener
 	tracker     *Tracker
 	steps       int
@@ -27,17 +27,17 @@ type host struct {
 
 func (h *host) ClientAddress() string { return h.etcd.Addr().String() }
 
-func (h *host) Inspect(context.Context, realhost.FileQuery) (realhost.EtcdFiles, error) {
+func (h *host) Inspect(context.Context, etcdfiles.Query) (etcdfiles.State, error) {
 	h.disk.Lock()
 	defer h.disk.Unlock()
 	h.inspections++
 	if h.Off {
-		return realhost.EtcdFiles{}, harness.ErrHostOff
+		return etcdfiles.State{}, harness.ErrHostOff
 	}
-	return realhost.EtcdFiles{Files: map[string]realhost.File{"/f": h.file}}, nil
+	return etcdfiles.State{Files: map[string]etcdfiles.File{"/f": h.file}}, nil
 }
 
-func newHost(t *testing.T, file realhost.File) *host {
+func newHost(t *testing.T, file etcdfiles.File) *host {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -58,7 +58,7 @@ func (h *host) begin(looks bool) (end func()) {
 }
 
 // step runs a step that leaves this file.
-func (h *host) step(leaves realhost.File) {
+func (h *host) step(leaves etcdfiles.File) {
 	defer h.begin(false)()
 	h.file = leaves
 }
@@ -75,19 +75,19 @@ func (h *host) expect(t *testing.T, want string) {
 	}
 }
 
-func config(text string) realhost.File {
-	return realhost.File{Object: harness.ObjectConfiguration, Mode: "0644", Identity: text, Text: text}
+func config(text string) etcdfiles.File {
+	return etcdfiles.File{Object: harness.ObjectConfiguration, Mode: "0644", Identity: text, Text: text}
 }
 
-func data(identity, owner string) realhost.File {
-	return realhost.File{Object: harness.ObjectData, Flag: "data-dir", Mode: "0700", Owner: owner, Identity: identity}
+func data(identity, owner string) etcdfiles.File {
+	return etcdfiles.File{Object: harness.ObjectData, Flag: "data-dir", Mode: "0700", Owner: owner, Identity: identity}
 }
 
 func TestAFileThatReturnsIsComparedWithItsLastContent(t *testing.T) {
 	h := newHost(t, config("a\nb"))
 	h.step(config("  a\n# note\nc"))
-	h.step(realhost.File{})
-	h.step(realhost.File{})
+	h.step(etcdfiles.File{})
+	h.step(etcdfiles.File{})
 	h.step(config("a\nd"))
 	h.expect(t, "1 modified +[c] -[b]; 2 removed -[a c]; 4 created +[d] -[c]")
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -14,14 +14,14 @@ import (
 // files is the last known state of etcd's files on one host. A deleted file has no Identity, but keeps its last text, mode and
 // owner, for comparison with a later file at that path.
 type files struct {
-	byPath map[string]realhost.File
+	byPath map[string]etcdfiles.File
 	units  map[string]string
 }
 
 // update stores a new state, and returns the changes from the previous one. byEtcd means that any new data was created by etcd
 // rather than by a step.
-func (f *files) update(now realhost.EtcdFiles, byEtcd bool) (found []harness.StepEffect) {
-	known := map[string]realhost.File{}
+func (f *files) update(now etcdfiles.State, byEtcd bool) (found []harness.StepEffect) {
+	known := map[string]etcdfiles.File{}
 	for _, path := range slices.Sorted(maps.Keys(now.Files)) {
 		was, is := f.byPath[path], now.Files[path]
 		if change := contentChange(was, is, byEtcd); change != "" {
@@ -44,7 +44,7 @@ func (f *files) update(now realhost.EtcdFiles, byEtcd bool) (found []harness.Ste
 	}
 	for _, unit := range slices.Sorted(maps.Keys(now.Units)) {
 		e := harness.StepEffect{Object: harness.ObjectUnit, Name: unit, Change: harness.ChangeDisabled, Before: f.units[unit], After: now.Units[unit]}
-		if e.After == realhost.Enabled {
+		if e.After == etcdfiles.Enabled {
 			e.Change = harness.ChangeEnabled
 		}
 		if e.Before != e.After {
@@ -67,7 +67,7 @@ func (f *files) hasData() bool {
 }
 
 // contentChange returns how a step has changed a file's content, or "" if it has not.
-func contentChange(was, is realhost.File, byEtcd bool) harness.EffectChange {
+func contentChange(was, is etcdfiles.File, byEtcd bool) harness.EffectChange {
 	isData := is.Object == harness.ObjectData
 	switch {
 	case was.Identity == is.Identity, isData && byEtcd && was.Identity == "":
@@ -84,7 +84,7 @@ func contentChange(was, is realhost.File, byEtcd bool) harness.EffectChange {
 
 // lostParts returns an effect if files were removed from an otherwise unchanged data directory. It ignores new files, because
 // etcd creates those.
-func lostParts(was, is realhost.File) []harness.StepEffect {
+func lostParts(was, is etcdfiles.File) []harness.StepEffect {
 	lost := onlyIn(was.Parts, is.Parts)
 	if len(lost) == 0 || was.Identity != is.Identity {
 		return nil
@@ -94,7 +94,7 @@ func lostParts(was, is realhost.File) []harness.StepEffect {
 
 // accessChanges returns the changes to a file's owner and mode. Access can also change through a parent directory or a
 // contained file. That is reported as a mode change with equal Before and After.
-func accessChanges(was, is realhost.File) (found []harness.StepEffect) {
+func accessChanges(was, is etcdfiles.File) (found []harness.StepEffect) {
 	if was.Mode == "" || is.Mode == "" {
 		return nil
 	}

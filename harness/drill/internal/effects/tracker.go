@@ -9,7 +9,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
@@ -187,7 +187,7 @@ func (t *Tracker) onHostsOf(s Step, do func(harness.Host, *hostFiles) []harness.
 // inspectable returns the hosts that have firedrill's agent.
 func inspectable(s *site.Site) []harness.Host {
 	return slices.DeleteFunc(s.Hosts.Present(), func(h harness.Host) bool {
-		_, ok := h.(realhost.FileInspector)
+		_, ok := h.(etcdfiles.Inspector)
 		return !ok
 	})
 }
@@ -218,7 +218,7 @@ func (t *Tracker) look(ctx context.Context, h harness.Host, last *hostFiles) []h
 	for path, f := range last.known.byPath { // keep tracking known files even if their manifest was moved away
 		query.Paths[path] = f.Object
 	}
-	state, err := h.(realhost.FileInspector).Inspect(ctx, query)
+	state, err := h.(etcdfiles.Inspector).Inspect(ctx, query)
 	if err != nil {
 		last.of = nil
 		return nil

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/supervisor"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
@@ -44,8 +44,8 @@ type Member struct {
 
 // Files returns the query for etcd's files. It includes the files that etcd's settings do not name: those of clients, and the
 // CA's key.
-func (m Member) Files() realhost.FileQuery {
-	q := realhost.FileQuery{ManifestDir: m.ManifestDir, Unit: m.Unit, Container: m.Container, Units: m.Units}
+func (m Member) Files() etcdfiles.Query {
+	q := etcdfiles.Query{ManifestDir: m.ManifestDir, Unit: m.Unit, Container: m.Container, Units: m.Units}
 	q.Paths = map[string]harness.EffectObject{m.DataDir: harness.ObjectData}
 	for _, at := range append(slices.Clone(m.Clients), m.TLS, m.Operator) {
 		if at.CA != "" {

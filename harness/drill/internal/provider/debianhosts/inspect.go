@@ -9,7 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/disks"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -34,7 +34,7 @@ var setupProblems = []harness.ProblemKind{harness.ProblemRestartPolicy, harness.
 
 func (p *Provider) settingsOfHost(ctx context.Context, h harness.Host) *harness.HostSettings {
 	m := p.Member(h.Name())
-	inspector, ok := h.(realhost.FileInspector)
+	inspector, ok := h.(etcdfiles.Inspector)
 	if !ok {
 		return nil
 	}

@@ -19,7 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/certfile"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/staticpod"
@@ -38,11 +38,11 @@ type Host struct {
 
 // Inspect describes the files and units that q selects. It returns when ctx is done, even if a disk hangs. Further calls then
 // fail at once, until the disk responds.
-func (h *Host) Inspect(ctx context.Context, q realhost.FileQuery) (realhost.EtcdFiles, error) {
+func (h *Host) Inspect(ctx context.Context, q etcdfiles.Query) (etcdfiles.State, error) {
 	if h.stuck.Load() > 0 {
-		return realhost.EtcdFiles{}, errors.New("the disk is not responding")
+		return etcdfiles.State{}, errors.New("the disk is not responding")
 	}
-	done := make(chan realhost.EtcdFiles, 1)
+	done := make(chan etcdfiles.State, 1)
 	go func() { done <- inspect(q) }()
 	select {
 	case state := <-done:
@@ -53,18 +53,18 @@ func (h *Host) Inspect(ctx context.Context, q realhost.FileQuery) (realhost.Etcd
 			<-done
 			h.stuck.Add(-1)
 		}()
-		return realhost.EtcdFiles{}, context.Cause(ctx)
+		return etcdfiles.State{}, context.Cause(ctx)
 	}
 }
 
 // inspection accumulates the result of one call to Inspect.
 type inspection struct {
-	state    realhost.EtcdFiles
+	state    etcdfiles.State
 	accounts accounts
 }
 
-func inspect(q realhost.FileQuery) realhost.EtcdFiles {
-	in := inspection{accounts: readAccounts(), state: realhost.EtcdFiles{Files: map[string]realhost.File{}, Units: map[string]string{}}}
+func inspect(q etcdfiles.Query) etcdfiles.State {
+	in := inspection{accounts: readAccounts(), state: etcdfiles.State{Files: map[string]etcdfiles.File{}, Units: map[string]string{}}}
 	switch {
 	case q.Container != nil:
 		in.addContainer(q.Unit, q.Container)
@@ -160,7 +160,7 @@ func (in *inspection) add(path string, object harness.EffectObject, flag string)
 	if _, known := in.state.Files[path]; known || len(in.state.Files) >= maxFiles {
 		return
 	}
-	f := realhost.File{Path: path, Object: object, Flag: flag}
+	f := etcdfiles.File{Path: path, Object: object, Flag: flag}
 	var stat unix.Stat_t
 	if unix.Stat(path, &stat) == nil {
 		f.Mode = fmt.Sprintf("%04o", stat.Mode&0o7777)
@@ -171,7 +171,7 @@ func (in *inspection) add(path string, object harness.EffectObject, flag string)
 }
 
 // describe fills in the content of a file that exists, and the access to it.
-func (in *inspection) describe(f *realhost.File) {
+func (in *inspection) describe(f *etcdfiles.File) {
 	if f.Object == harness.ObjectData {
 		segments := append(glob(f.Path+"/member/wal/*.wal"), glob(f.Path+"/*.wal")...)
 		if len(segments) > 0 { // etcd has data if it has a log: wal.Exist in server/etcdserver/bootstrap.go
@@ -202,7 +202,7 @@ func contentIdentity(content []byte) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(content))
 }
 
-// dataParts returns realhost.File.Parts. It does not name single snapshots or log files, because etcd itself purges them.
+// dataParts returns etcdfiles.File.Parts. It does not name single snapshots or log files, because etcd itself purges them.
 func dataParts(dir string, segments []string) (parts []string) {
 	for _, pattern := range []string{"member/snap/db", "member/snap/*.snap"} {
 		if len(glob(dir+"/"+pattern)) > 0 {
@@ -228,14 +228,14 @@ func directoryIdentity(dir string) string {
 // unitState reads the links that `systemctl enable` and `mask` make in a directory of units: see systemctl(1).
 func unitState(dir, unit string) string {
 	if target, _ := os.Readlink(dir + "/" + unit); target == os.DevNull {
-		return realhost.Masked
+		return etcdfiles.Masked
 	}
 	for _, link := range glob(dir + "/*/" + unit) {
 		if by := filepath.Dir(link); strings.HasSuffix(by, ".wants") || strings.HasSuffix(by, ".requires") {
-			return realhost.Enabled
+			return etcdfiles.Enabled
 		}
 	}
-	return realhost.Disabled
+	return etcdfiles.Disabled
 }
 
 func glob(pattern string) []string {

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
+	"github.com/etcd-firedrill/firedrill/harness/internal/host/etcdfiles"
 )
 
 func TestAccessDependsOnEveryDirectory(t *testing.T) {
@@ -59,7 +59,7 @@ func TestInspectFollowsAManifestAndReturnsNoKey(t *testing.T) {
 	write(t, dir+"/manifests/other.yaml", "-----BEGIN PRIVATE KEY-----\n"+secret)
 	write(t, dir+"/key", secret)
 	must(t, unix.Mkfifo(dir+"/manifests/pipe", 0o600))
-	state, err := new(Host).Inspect(t.Context(), realhost.FileQuery{ManifestDir: dir + "/manifests"})
+	state, err := new(Host).Inspect(t.Context(), etcdfiles.Query{ManifestDir: dir + "/manifests"})
 	must(t, err)
 	if key := state.Files[dir+"/key"]; key.Flag != "key-file" || key.Mode != "0600" || state.RestartPolicy != "Never" {
 		t.Errorf("got %+v, want the key-file with mode 0600, and the policy Never", state)
@@ -73,7 +73,7 @@ func TestDataKeepTheirIdentityUntilTheyAreReplaced(t *testing.T) {
 	data := t.TempDir() + "/data"
 	identityWith := func(segment string) string {
 		write(t, data+"/member/wal/"+segment, "")
-		return inspect(realhost.FileQuery{ManifestDir: t.TempDir(), Paths: map[string]harness.EffectObject{data: harness.ObjectData}}).Files[data].Identity
+		return inspect(etcdfiles.Query{ManifestDir: t.TempDir(), Paths: map[string]harness.EffectObject{data: harness.ObjectData}}).Files[data].Identity
 	}
 	empty, first, grown := identityWith("0.tmp"), identityWith("0.wal"), identityWith("1.wal")
 	must(t, os.Rename(data, data+".old"))
@@ -85,7 +85,7 @@ func TestDataKeepTheirIdentityUntilTheyAreReplaced(t *testing.T) {
 func TestUnitStateReadsLinks(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.Mkdir(dir+"/a.target.wants", 0o700), os.Symlink("../enabled", dir+"/a.target.wants/enabled"), os.Symlink(os.DevNull, dir+"/masked"))
-	for _, want := range []string{realhost.Enabled, realhost.Disabled, realhost.Masked} {
+	for _, want := range []string{etcdfiles.Enabled, etcdfiles.Disabled, etcdfiles.Masked} {
 		if got := unitState(dir, want); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}

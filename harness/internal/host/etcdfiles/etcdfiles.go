@@ -1,4 +1,4 @@
-package realhost
+package etcdfiles
 
 import (
 	"context"
@@ -7,25 +7,22 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// This file describes etcd's files on a host at one moment. It is the contract between the agent, which inspects
-// them, and the drill, which compares them.
-
-// FileInspector is a host that can describe etcd's files. It starts no process for that.
-type FileInspector interface {
-	Inspect(context.Context, FileQuery) (EtcdFiles, error)
+// Inspector is a host that can describe etcd's files. It starts no process for that.
+type Inspector interface {
+	Inspect(context.Context, Query) (State, error)
 }
 
-// FileQuery says which files to inspect. etcd's other files are discovered from its container, unit or manifest.
-type FileQuery struct {
+// Query says which files to inspect. etcd's other files are discovered from its container, unit or manifest.
+type Query struct {
 	Container   *layout.Container
 	Unit        string
 	ManifestDir string
-	Units       []string                        // for EtcdFiles.Units
+	Units       []string                        // for State.Units
 	Paths       map[string]harness.EffectObject // further files
 }
 
-// EtcdFiles is the answer to a FileQuery.
-type EtcdFiles struct {
+// State is the answer to a Query.
+type State struct {
 	Files            map[string]File   // by path
 	Units            map[string]string // by name: Enabled, Disabled or Masked
 	RestartPolicy    string            // of etcd's static Pod; "": there is none
