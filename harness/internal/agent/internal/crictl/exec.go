@@ -50,7 +50,7 @@ func (c Command) exec(f flags) func([]string) error {
 		if !*interactive {
 			streams.In = nil
 		}
-		in := container{pod: found.in.Pod, root: staticpod.ContainerRoot, etcdDir: c.EtcdDir}
+		in := container{pod: found.in.Pod, root: staticpod.ContainerRoot, etcdDir: c.EtcdDir, unsupported: c.Unsupported}
 		if err := in.enter(args[1:], streams); err != nil {
 			return fmt.Errorf("execing command in container %.13s: %w", args[0], err)
 		}
@@ -73,6 +73,8 @@ type container struct {
 	pod     staticpod.Pod
 	root    string // host directory that serves as the container's root
 	etcdDir string // directory with etcd's binaries
+	// unsupported, if not nil, is told of what a script cannot do here. The script may discard the error.
+	unsupported func()
 }
 
 // process is a program in the container. All its paths are the container's.

@@ -31,7 +31,7 @@ func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 		{older, sh("/bin/tar cf a b; echo on"), "", `^sh: exec: "/bin/tar": executable file not found .*\nexit status 127$`},
 		{older, sh("cp -r /var/lib/etcd /var/lib/etcd/copy"), "", `copies one file.*\nexit status 1$`},
 		{older, sh("cd /var/lib/etcd; cp db /new/db; read a </new/db; echo $a * /var/lib/etcd/d*"), "", `^data db /var/lib/etcd/db\n<nil>`},
-		{older, sh("umask 077; ETCDCTL_KEY=/var/lib/etcd/k etcdctl snapshot save /backup/a 2>/dev/null"), "", `^snapshot save /root/backup/a /data/k\n<nil>`},
+		{older, sh("ETCDCTL_KEY=/var/lib/etcd/k etcdctl snapshot save /backup/a 2>/dev/null"), "", `^snapshot save /root/backup/a /data/k\n<nil>`},
 		{older, sh("test -r /var/lib/etcd/db; ! test -e /usr/bin/env && ! command -v cat"), "", `^<nil>`},
 		{older, sh("cp /etc/group /var/lib/etcd/copy"), "", `exit status 1: the Pod does not mount the host's /etc/group$`},
 		{older, []string{"sh"}, "etcdctl version\nexit 3\necho on\n", `^version\nexit status 3$`},
@@ -52,5 +52,24 @@ func TestExecHasOnlyTheImagesProgramsAndThePodsPaths(t *testing.T) {
 		err := container{pod: pod, root: dir + "/root", etcdDir: dir}.enter(c.args, harness.Streams{In: strings.NewReader(c.input), Out: out, Err: out})
 		got := strings.ReplaceAll(fmt.Sprintf("%s%v", out.Contents(), err), dir, "")
 		g.Expect(got).To(MatchRegexp(c.want), "%q in %s", c.args, c.image)
+	}
+}
+
+func TestShellReportsWhatItCannotApplyToPrograms(t *testing.T) {
+	for script, want := range map[string]bool{
+		"umask 077": true, "ulimit -f 1": true, "command umask 077": true, "builtin ulimit -n 8": true,
+		"(ulimit -n 8) 2>/dev/null || true": true, "echo $(umask)": true, "sh -c 'umask 077' || true": true, "sh -Qc : || true": true,
+		"echo umask ulimit": false, "command -v umask": false, "command": false,
+	} {
+		reported := false
+		c := container{
+			pod:  staticpod.Pod{Container: "etcd", Images: map[string]string{"etcd": "etcd:3.5.21-0"}, Dir: "/"},
+			root: t.TempDir(), unsupported: func() { reported = true },
+		}
+		out := gbytes.NewBuffer()
+		err := c.enter([]string{"sh", "-c", script}, harness.Streams{Out: out, Err: out})
+		if reported != want {
+			t.Errorf("%s: got reported=%t, want %t; the output is %q, and the error %v", script, reported, want, out.Contents(), err)
+		}
 	}
 }

@@ -26,7 +26,7 @@ import (
 func (c container) shell(p process) error {
 	script := etcdstart.ScriptOf(p.args[1:])
 	if script.Ignored != nil {
-		return unsupported("sh %s", strings.Join(script.Ignored, " "))
+		return c.refuse("sh " + strings.Join(script.Ignored, " "))
 	}
 	var source io.Reader = strings.NewReader(script.Text)
 	switch {
@@ -63,12 +63,7 @@ func (c container) interpreter(p process, params []string) (*interp.Runner, erro
 		interp.Env(expand.ListEnviron(env...)), interp.Dir("/"), interp.Params(params...),
 		interp.StdIO(p.streams.In, p.streams.Out, p.streams.Err),
 		interp.ExecHandlers(func(interp.ExecHandlerFunc) interp.ExecHandlerFunc { return c.runForShell }),
-		interp.CallHandler(func(_ context.Context, args []string) ([]string, error) {
-			if args[0] == "umask" || args[0] == "ulimit" { // the interpreter cannot apply them to programs
-				return []string{":"}, nil
-			}
-			return args, nil
-		}),
+		interp.CallHandler(c.refuseLimits),
 		interp.OpenHandler(func(ctx context.Context, name string, flag int, mode fs.FileMode) (io.ReadWriteCloser, error) {
 			return os.OpenFile(c.onHost(interp.HandlerCtx(ctx).Dir, name), flag, mode)
 		}),
@@ -85,6 +80,23 @@ func (c container) interpreter(p process, params []string) (*interp.Runner, erro
 		shell.Dir = p.dir // interp.Dir would look for it on the host
 	}
 	return shell, err
+}
+
+// refuseLimits ends a script at umask or ulimit, because the interpreter cannot apply them to programs.
+func (c container) refuseLimits(_ context.Context, args []string) ([]string, error) {
+	at := slices.IndexFunc(args, func(word string) bool { return !slices.Contains([]string{"builtin", "command", "-p", "--"}, word) })
+	if at >= 0 && (args[at] == "umask" || args[at] == "ulimit") {
+		return nil, c.refuse(args[at] + " in the container's sh")
+	}
+	return args, nil
+}
+
+// refuse reports an unsupported call at once, because the script around it may go on.
+func (c container) refuse(call string) error {
+	if c.unsupported != nil {
+		c.unsupported()
+	}
+	return unsupported("%s", call)
 }
 
 // runForShell runs a program of a script, and returns its failure as an exit status.
