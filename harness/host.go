@@ -263,4 +263,8 @@ const (
 	ManifestUnimitated HostEventKind = "manifest-unimitated"
 	// CommandUnsupported: the built-in command that Text names has refused a call which its original may accept.
 	CommandUnsupported HostEventKind = "command-unsupported"
+	// KubeletSettingChanged: the imitated kubelet has started with a change to the file or variable that Text names, and ignores it.
+	KubeletSettingChanged HostEventKind = "kubelet-setting-changed"
+	// KubeletSettingMissing: the imitated kubelet runs etcd without the file that Text names, which the node was given.
+	KubeletSettingMissing HostEventKind = "kubelet-setting-missing"
 )

@@ -104,6 +104,9 @@ func reportToDrill(step realstep.Step) {
 // kubeletSocket is the simulated kubelet's socket. The agent's umask restricts it to root, like containerd's socket.
 const kubeletSocket = realhost.RunDir + "/kubelet.sock"
 
+// kubeletSettingsPath keeps the settings that the node's kubelet was given, across reboots.
+const kubeletSettingsPath = "/usr/local/lib/firedrill/kubelet-settings.json"
+
 // newRealKubelet returns the simulated kubelet for a system container. It serves the stub units and crictl until the process
 // exits.
 func newRealKubelet(config kubelet.Config, of realhost.Boot) *kubelet.Kubelet {
@@ -111,7 +114,11 @@ func newRealKubelet(config kubelet.Config, of realhost.Boot) *kubelet.Kubelet {
 	if err != nil {
 		os.Exit(exitStatus(err))
 	}
-	k := kubelet.New(onNode(config, of))
+	config = onNode(config, of)
+	if config.Node.Settings, err = kubelet.GivenSettings(kubelet.SettingsFiles, kubeletSettingsPath, config.Node.Hold); err != nil {
+		os.Exit(exitStatus(fmt.Errorf("record the kubelet's settings: %w", err)))
+	}
+	k := kubelet.New(config)
 	go k.Serve(context.Background(), listener)
 	return k
 }

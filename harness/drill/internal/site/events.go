@@ -43,6 +43,12 @@ func (hs *Hosts) note(e harness.HostEvent) {
 		if l, err := hs.recorder.Log(e.Host); err == nil {
 			l.CameUp()
 		}
+	case harness.KubeletSettingChanged:
+		const reason = "the simulated kubelet ignores the change to %s; use --kubernetes"
+		hs.recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, e.Text), PreventsPass: true})
+	case harness.KubeletSettingMissing: // a real kubelet would do no better, so this does not excuse every failure
+		const reason = "a real kubelet may not run without %s; put it back"
+		hs.recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, e.Text), Terms: []string{"kubelet.service"}, PreventsPass: true})
 	}
 	hs.recorder.AddHostEvent(e, at)
 	for _, listen := range hs.Listeners {
@@ -63,6 +69,7 @@ func describeEvent(e harness.HostEvent) string {
 		harness.ManifestBad: "the manifest cannot be run", harness.HostPowered: "host powered on", harness.HostUnpowered: "host powered off",
 		harness.HostDestroyed: "host and its disk destroyed", harness.AgentLost: "lost the connection to the host's agent",
 		harness.EtcdUnobserved: "unobserved etcd", harness.CommandUnsupported: "unsupported call",
+		harness.KubeletSettingChanged: "the kubelet ignores a changed setting", harness.KubeletSettingMissing: "the kubelet ignores a missing file",
 	}[e.Kind]
 	switch {
 	case what == "":

@@ -48,12 +48,15 @@ func newNode(t *testing.T, hold bool) *node {
 	n.write("manifests/kube-apiserver.yaml", apiserver)
 	n.write("wants/kubelet.service", "")
 	n.write("wants/containerd.service", "")
+	n.write("config.yaml", kubeletConfig)
+	settings, err := kubelet.GivenSettings(settingsFiles, "given", true)
+	n.Expect(err).NotTo(HaveOccurred())
 	ready := make(chan struct{})
 	close(ready)
 	n.Kubelet = kubelet.New(kubelet.Config{
 		Grace: time.Minute, ManifestDir: n.dir + "/manifests", LogPath: "log", Parent: anyThread{}, Ready: ready,
 		Forward: func(p etcdconfig.Process) (args, env []string, closePorts func()) { return p.Args, p.Env, func() {} },
-		Node:    &kubelet.Node{Program: n.dir + "/etcd", WantsDir: "wants", Hold: hold},
+		Node:    &kubelet.Node{Program: n.dir + "/etcd", WantsDir: "wants", Hold: hold, Settings: settings},
 	})
 	listener, err := net.Listen("unix", "socket")
 	n.Expect(err).NotTo(HaveOccurred())

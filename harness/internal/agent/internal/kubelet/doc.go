@@ -32,5 +32,6 @@
 //   - such a probe with `HTTPS`, if etcd requires client certificates
 //
 // A host sends no probes. It does not simulate resources, security contexts, `valueFrom`, init containers or other Pods: those
-// count as missing dependencies. It ignores `image`, and always runs its own etcd. It reads none of the kubelet's own settings.
+// count as missing dependencies. It ignores `image`, and always runs its own etcd. It applies none of the kubelet's own settings,
+// and reports a start of the kubelet with others than the node had at its first boot.
 package kubelet

@@ -27,6 +27,8 @@ type Node struct {
 	Program  string // the etcd binary to run instead of the one in the Pod's command
 	WantsDir string // directory with a link for each enabled unit
 	Hold     bool   // keep etcd stopped at boot, as after StopEtcd
+	// Settings are those that the node was given. The kubelet applies none, and reports a start with others.
+	Settings Settings
 }
 
 // node is the kubelet's additional state in a system container. Only Run's goroutine may use it.
@@ -35,6 +37,7 @@ type node struct {
 	started []string            // the units that have run since the boot
 	held    bool                // etcd stays stopped until its manifest is touched, a unit is restarted or data is restored
 	heldAt  stamp               // the manifest's stamp when held was set
+	awaited []string            // the files with settings that were missing when the kubelet started
 	restore restore
 }
 
@@ -60,8 +63,13 @@ func (k *Kubelet) journalManifests() {
 }
 
 // unitStarted handles the start of a unit. Like a real kubelet, a restarted kubelet forgets its back-off and the previous Pod.
-func (k *Kubelet) unitStarted(name string, unit net.Conn) {
+func (k *Kubelet) unitStarted(request Request, unit net.Conn) {
+	name := request.Unit
 	k.node.units[name] = unit
+	// At the first boot the drill may be removing the files, to make an empty replacement.
+	if name == kubeletUnit && (!k.config.Node.Hold || slices.Contains(k.node.started, name)) {
+		k.checkSettings(request.Variables)
+	}
 	if !slices.Contains(k.node.started, name) {
 		k.node.started = append(k.node.started, name)
 	} else if name == kubeletUnit || k.node.held { // somebody has restarted it
@@ -78,7 +86,7 @@ func (k *Kubelet) unitStarted(name string, unit net.Conn) {
 }
 
 // watchNode lets a held Pod start once its manifest is touched or its data is restored. It also identifies the running etcd's
-// write-ahead log, and publishes the state of the units.
+// write-ahead log, checks that it runs with the kubelet's settings, and publishes the state of the units.
 func (k *Kubelet) watchNode() {
 	if k.config.Node == nil {
 		return
@@ -92,6 +100,7 @@ func (k *Kubelet) watchNode() {
 	}
 	if k.running != nil {
 		k.running.wal.Identify()
+		k.checkAwaitedSettings()
 	}
 	k.publish(nil)
 }

@@ -22,6 +22,7 @@ import (
 // Request is what a unit or crictl sends to the kubelet's socket. The zero value only lists the sandboxes.
 type Request struct {
 	Unit         string        // a unit that counts as running while the connection is open
+	Variables    []string      // see flagVariables
 	Stop, Remove string        // the ID of a container or a sandbox
 	Grace        time.Duration // between SIGTERM and SIGKILL
 }
@@ -62,9 +63,10 @@ func Ask(socket string, request Request) (sandboxes []*Sandbox, err error) {
 
 // RunUnit tells the kubelet that a unit runs until ctx or the process ends, and copies the unit's log to journal.
 func RunUnit(ctx context.Context, socket, name string, journal io.Writer) error {
-	conn, err := dial(socket, Request{Unit: name})
+	request := Request{Unit: name, Variables: flagVariables()}
+	conn, err := dial(socket, request)
 	for errors.Is(err, fs.ErrNotExist) && wait.For(ctx, settlePoll) == nil { // the agent is not listening yet
-		conn, err = dial(socket, Request{Unit: name})
+		conn, err = dial(socket, request)
 	}
 	if err != nil {
 		return err
@@ -85,16 +87,17 @@ func (k *Kubelet) Serve(ctx context.Context, listener net.Listener) {
 		switch {
 		case json.NewDecoder(conn).Decode(&request) != nil:
 		case slices.Contains(units, request.Unit):
-			k.serveUnit(ctx, request.Unit, conn)
+			k.serveUnit(ctx, request, conn)
 		default:
 			_ = json.NewEncoder(conn).Encode(k.answer(ctx, request)) // crictl may have been killed
 		}
 	})
 }
 
-func (k *Kubelet) serveUnit(ctx context.Context, name string, unit net.Conn) {
+func (k *Kubelet) serveUnit(ctx context.Context, request Request, unit net.Conn) {
+	name := request.Unit
 	k.sync(ctx, false)
-	_ = k.call(ctx, func() error { k.unitStarted(name, unit); return nil }) // it fails only at shutdown
+	_ = k.call(ctx, func() error { k.unitStarted(request, unit); return nil }) // it fails only at shutdown
 	_, _ = io.Copy(io.Discard, unit)
 	_ = k.call(ctx, func() error {
 		if k.node.units[name] == unit {
