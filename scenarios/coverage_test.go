@@ -17,7 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
 
-// The traits beside the names of trials. Hosts as pods have their drills in cmd/firedrill.
+// The traits beside the names of trials. Hosts as pods have their drills in harness/cli.
 var (
 	hostKinds    = []string{"process", "container", "systemd", "kubeadm", "own-cluster", "confined", "real-nodes"}
 	runbookKinds = []string{"calls-firedrill", "script", "python", "playbook", "page", "project", "team"}

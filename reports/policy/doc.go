@@ -11,7 +11,7 @@
 // Measured and computed values are kept separate: a Run is one drill, a Summary aggregates runs, a Fit is a linear fit through
 // them, and an Alternative is calculated from both. Every output labels which values are computed.
 //
-// It runs nothing and reads no clock. harness/sweep runs the drills, cmd/firedrill connects
+// It runs nothing and reads no clock. harness/sweep runs the drills, harness/cli connects
 // both, and reports/render shows the result. Plan.NewRun reduces a drill to a Run from its
 // report alone, so that stored reports can be counted again.
 //

@@ -108,7 +108,7 @@ func TestTheLoadOfALargeRestoreIsNotExternal(t *testing.T) {
 // The record's fields do not say by themselves whether a delay fell into the time of a failure.
 func TestVerdictsAskThisPackageAboutTheMachine(t *testing.T) {
 	forbidden := []string{"Unfit", "StallWorst", "WorstStall", "FsyncWorst"}
-	for _, dir := range []string{"check", "rehearse", "drill/internal/stored", "drill/internal/lack", "internal/chaos/search"} {
+	for _, dir := range []string{"check", "rehearse", "internal/verdict/stored", "internal/verdict/lack", "internal/chaos/search"} {
 		paths, err := filepath.Glob(filepath.Join("../../..", dir, "*.go"))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("got no files in %s: %v", dir, err)

@@ -42,7 +42,7 @@ func (f flags) parse(args []string) error {
 		if len(letters) < 2 || group[0] != '-' || slices.ContainsFunc(letters, func(l string) bool { return f.Lookup(l[1:]) == nil }) {
 			return unsupported("%v", err)
 		}
-		args = append(letters, f.Args()...)
+		args = slices.Concat(letters, f.Args())
 	}
 	given := map[string]bool{}
 	f.Visit(func(one *flag.Flag) { given[one.Name] = true })
