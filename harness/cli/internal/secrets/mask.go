@@ -4,6 +4,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/texts"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -12,7 +13,7 @@ import (
 func MaskValues[T string | reports.Report](result T, o drill.RunbookOptions) T {
 	var passwords password.Masker
 	runbook.LearnValues(&passwords, o.Env, o.Input)
-	return password.MaskTexts(result, passwords.Known)
+	return texts.Masked(result, passwords.Known)
 }
 
 // MaskArgs returns arguments without their secrets, so that they can be stored. path is the runbook that gets them, whose text

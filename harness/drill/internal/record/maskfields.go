@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/texts"
 )
 
 // exception is a part of the evidence that is not masked.
@@ -73,8 +73,8 @@ var unmaskedNames = sync.OnceValue(func() map[string]bool {
 var searched = []string{"StepRecord", "StepEffect", "RunbookSource", "RunbookTrace", "JobTrace"}
 
 // maskStrings masks all strings in a value, except for those in unmasked.
-func (r *Recorder) maskStrings(v reflect.Value, mask password.StringEdit) {
-	password.EditStrings(v, "", mask, func(typ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
+func (r *Recorder) maskStrings(v reflect.Value, mask texts.StringEdit) {
+	texts.EditStrings(v, "", mask, func(typ reflect.Type, field string, outer texts.StringEdit) texts.StringEdit {
 		switch {
 		case isUnmasked(typ.Name()), isUnmasked(field):
 			return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
+	"github.com/etcd-firedrill/firedrill/harness/internal/verdict/texts"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -110,7 +111,7 @@ func (r *Recorder) LearnOwnWords() {
 	ev := r.Evidence()
 	r.addExitsOf(ev)
 	maskSettings(&ev)
-	password.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
+	texts.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer texts.StringEdit) texts.StringEdit {
 		switch {
 		case isOwnField(field):
 			return learn
@@ -145,7 +146,7 @@ func (r *Recorder) addExitsOf(ev harness.Evidence) {
 		r.Output.AddExit(reason)
 		return reason
 	}
-	password.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
+	texts.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer texts.StringEdit) texts.StringEdit {
 		if field == "EtcdExit.Words" {
 			return add
 		}
@@ -193,7 +194,7 @@ func withholdIn[T any](filter *withhold.Filter, value *T) {
 	if filter == nil {
 		return
 	}
-	password.EditStrings(reflect.ValueOf(value).Elem(), "", filter.Text, func(typ reflect.Type, field string, outer password.StringEdit) password.StringEdit {
+	texts.EditStrings(reflect.ValueOf(value).Elem(), "", filter.Text, func(typ reflect.Type, field string, outer texts.StringEdit) texts.StringEdit {
 		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
 		switch {
 		case isEnumeration:

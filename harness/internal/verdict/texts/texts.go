@@ -1,4 +1,4 @@
-package password
+package texts
 
 import (
 	"reflect"
@@ -60,8 +60,8 @@ func EditStrings(v reflect.Value, field string, outer StringEdit, choose EditCho
 var reportKeys = strings.Fields(`Report.Drill Report.Scenario Report.Runtime Report.EtcdVersion Report.Firedrill Report.Moments Finding.Check
 	PlanPart.Kind PlanFact.Name PlanWarning.Kind PlanFlag.Name`)
 
-// MaskTexts returns a copy of a report or of a text, with each string masked. It changes no enumeration.
-func MaskTexts[T any](value T, mask func(string) string) T {
+// Masked returns a copy of a report or of a text, with each string masked. It changes no enumeration.
+func Masked[T any](value T, mask func(string) string) T {
 	EditStrings(reflect.ValueOf(&value).Elem(), "", mask, func(typ reflect.Type, field string, outer StringEdit) StringEdit {
 		isEnumeration := typ.Kind() == reflect.String && typ != reflect.TypeFor[string]()
 		if isEnumeration || slices.Contains(reportKeys, field) {
