@@ -71,6 +71,8 @@ func TestSettingsAreNotMistakenForCode(t *testing.T) {
 		"a setting after a short one": {"f() { :; }\ncase $1 in\n*)\n  UNSEAL=qzvkwmxplrtb\nesac\n", false},
 		"an account with a full name": {"- name: Backup robot\n  shell: /bin/bash\n  roles: [ops]\n  pin: qzvkwmxplrtb\n", false},
 		"a task for a shell":          {"- name: Stop it\n  shell: pkill zorblingly\n", true},
+		"an account with a template":  {"- name: Backup robot\n  shell: \"{{ login }}\"\n  pin: qzvkwmxplrtb\n", false},
+		"an account with a comment":   {"- name: Backup robot\n  shell: /bin/sh # login\n  pin: qzvkwmxplrtb\n", false},
 		"a task":                      {"- name: Stop it\n  tags: stop\n  systemd:\n    name: zorblingly\n", true},
 		"a function's variable":       {"stop() {\n  kind=zorblingly\n}\n", true},
 	} {

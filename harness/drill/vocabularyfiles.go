@@ -17,7 +17,7 @@ var (
 	// but a task's name is a sentence, and its shell has arguments.
 	codeFile = lazyregexp.New(`^#!|(?m)^(function +)?[\w:-]+ *\(\)|^(?:- |- name: .*\n(?:  .*\n)*?  )` +
 		`(block|include_\w+|import_\w+|(ansible|community)\.[\w.]+):|^- hosts:|^- name: \S+ [^\s#].*\n(?:  .*\n)*?  ` +
-		`((tasks|when|register|become|delegate_to|command|systemd|service|copy|file|template|stat|uri|wait_for|set_fact|debug|assert|fail):|shell: ([|>]|\S+ \S))`)
+		`((tasks|when|register|become|delegate_to|command|systemd|service|copy|file|template|stat|uri|wait_for|set_fact|debug|assert|fail):|shell: ([|>]|[^\s{]+ [^\s#]))`)
 
 	variableUse = lazyregexp.New(`\$\{?[A-Z_]+\b`)
 	// plainPath captures a path of ordinary names, also after a variable or in a bucket. The path of a web address does not match.

@@ -365,6 +365,13 @@ func TestOverloadJudgesTheFailedCommandAndNotWhatSurroundsIt(t *testing.T) {
 		ev.Steps = append(ev.Steps, harness.StepRecord{Number: 3, By: "r.sh", Command: "rm -f a", At: 60 * time.Second})
 		return ev
 	}
+	triedToCleanUp := func(ev *harness.Evidence) *harness.Evidence {
+		cleanedUp(ev)
+		cleanup := &ev.Steps[len(ev.Steps)-1]
+		cleanup.Tolerated = true
+		cleanup.Output.ExitCode = 1
+		return ev
+	}
 	tested := func(ev *harness.Evidence) *harness.Evidence {
 		ev.Steps[0].Tolerated = true
 		ev.Steps[0].Output.ExitCode = 2
@@ -391,6 +398,7 @@ func TestOverloadJudgesTheFailedCommandAndNotWhatSurroundsIt(t *testing.T) {
 
 		"a mistake in a script that cleans up":     {surrounded(harness.StepCommand, cleanedUp(failedWith(mistake, stalled(30, 61)))), false},
 		"a timeout in a script that cleans up":     {surrounded(harness.StepCommand, cleanedUp(failedWith(deadline, stalled(30, 61)))), true},
+		"a timeout before a cleanup that fails":    {surrounded(harness.StepCommand, triedToCleanUp(failedWith(deadline, stalled(30, 61)))), true},
 		"a mistake in a script's condition":        {surrounded(harness.StepCommand, tested(failedWith(mistake, stalled(30, 61)))), false},
 		"a mistake on the workstation and an exit": {afterLocal("gpg: decryption failed: No secret key"), false},
 		"a timeout on the workstation and an exit": {afterLocal("ssh: connect to host m1 port 22: Connection timed out"), true},

@@ -250,3 +250,13 @@ func TestADeepPlaceEndsWithTheLineInMain(t *testing.T) {
 		}
 	}
 }
+
+func TestAScriptGoesOnIfItsTraceHasNoReader(t *testing.T) {
+	script := "set -eE; trap 'exit 9' ERR\n: " + strings.Repeat("0", 2*maxTraced) + "\n[ -f none ] || echo end\n"
+	got := inBash(t, "exec 250</dev/null 251>&1 2>&1; FIREDRILL_TRACER=none BASH_ENV=./trace.bash bash s.sh", map[string]string{
+		"trace.bash": embedded("trace.bash"), "notfound.bash": embedded("notfound.bash"), "s.sh": script,
+	})
+	if got != "end\n" {
+		t.Errorf("got %q, want only the script's output", got)
+	}
+}
