@@ -36,6 +36,9 @@ type Timings struct {
 	Unfit []string // why the measurements are not to be relied upon
 }
 
+// AreReliable reports whether nothing casts doubt on the measurements.
+func (t Timings) AreReliable() bool { return len(t.Unfit) == 0 }
+
 // Silence is a gap in service, with its cause. Offsets are whole milliseconds so that the printed totals add up.
 type Silence struct {
 	From  time.Duration // Return of the last acknowledgement before it

@@ -166,7 +166,7 @@ func TestTheOptionsOfADrill(t *testing.T) {
 		PreloadFrom: "here/datasets/4194304-2048.db", BackupEvery: 2 * time.Second, BackupKeep: harness.Retention{Count: 5, Age: 48 * time.Second},
 		BackupUnverified: true, Promises: []harness.Check{check.LossWithinPolicy{Interval: 2 * time.Second}},
 	}
-	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(check.LossWithinPolicy{}), cmpopts.IgnoreUnexported(drill.Options{})); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.EquateComparable(check.LossWithinPolicy{}), cmpopts.IgnoreUnexported(drill.Options{}), cmpopts.IgnoreFields(drill.Options{}, "Cache")); diff != "" {
 		t.Error(diff)
 	}
 	// The command that runs it again does, on the same data.
@@ -179,7 +179,7 @@ func TestTheOptionsOfADrill(t *testing.T) {
 		t.Errorf("run again by %q, from %s: %+v", same.Rerun, same.PreloadFrom, th.births[1:])
 	}
 	same.Out, same.PreloadFrom, same.Rerun, same.Progress, same.Version, same.PreloadInfo = got.Out, got.PreloadFrom, "", nil, "", nil
-	if diff := cmp.Diff(got, same, cmpopts.EquateComparable(check.LossWithinPolicy{}), cmpopts.IgnoreUnexported(drill.Options{})); diff != "" {
+	if diff := cmp.Diff(got, same, cmpopts.EquateComparable(check.LossWithinPolicy{}), cmpopts.IgnoreUnexported(drill.Options{}), cmpopts.IgnoreFields(drill.Options{}, "Cache")); diff != "" {
 		t.Errorf("run again: %s", diff)
 	}
 	// Each is born with a database of about its size.

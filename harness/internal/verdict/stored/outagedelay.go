@@ -14,7 +14,7 @@ func delayOf(ev *harness.Evidence, timings reports.Timings) *int64 {
 		gaps = append(gaps, outage.Silence{From: gap.From, To: gap.To, Open: gap.Open})
 	}
 	ms := check.DelayInOutage(ev, gaps).Milliseconds()
-	if ms == 0 && len(timings.Unfit) == 0 {
+	if ms == 0 && timings.AreReliable() {
 		return nil
 	}
 	return &ms

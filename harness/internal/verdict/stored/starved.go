@@ -227,16 +227,11 @@ func mayHaveTimedOut(ev *harness.Evidence, step harness.StepRecord) bool {
 	return !ok || mayHaveTimedOut(ev, inner)
 }
 
-// lastFailedWithin returns the last command that failed on a step's host while that step ran, not counting `exit`. A
-// tolerated failure, such as that of a cleanup, counts only if there is no other.
+// lastFailedWithin returns the last command that failed on a step's host while that step ran, not counting `exit`.
 func lastFailedWithin(ev *harness.Evidence, outer harness.StepRecord) (last harness.StepRecord, ok bool) {
 	for _, s := range ev.Steps {
 		isWithin := s.Host == outer.Host && s.At > outer.At && s.At+s.Took <= outer.At+outer.Took
-		decides := s.At > last.At
-		if ok && s.Tolerated != last.Tolerated {
-			decides = last.Tolerated
-		}
-		if isWithin && decides && s.Kind != harness.StepBlock && hasFailed(s) && !traced.Exits(s.Command) {
+		if isWithin && s.At > last.At && s.Kind != harness.StepBlock && hasFailed(s) && !traced.Exits(s.Command) {
 			last = s
 			ok = true
 		}
