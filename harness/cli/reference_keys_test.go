@@ -41,7 +41,7 @@ var keyMeanings = map[string]string{
 	"policy":   "[flags of `policy`](flags.md#firedrill-policy): " + keysOfSection(option.PolicySection),
 	"rehearse": "[flags of `rehearse`](flags.md#firedrill-rehearse): " + keysOfSection(option.RehearseSection),
 	"rto": "the recovery time objective: the longest outage, including the time to detect the disaster and excluding [harness overhead](glossary.md). " +
-		"A longer outage is inconclusive if a delay of the machine or the recording of the runbook can explain it.",
+		"A longer outage is inconclusive if load or the recording can explain it.",
 	"salt":           "a random text that keeps the checksums in results from revealing committed passwords",
 	"max-result-age": "how long a pass counts for [`status`](../02-plan.md#read-the-status) (default: 35d). Under `rehearse`, it applies only to rehearsals.",
 
