@@ -179,7 +179,14 @@ func TestStuck(t *testing.T) {
 	if _, err := up.Read(make([]byte, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(guest.Process.Signal(unix.SIGSTOP), os.WriteFile(filepath.Join(dir, "go"), nil, 0o600)); err != nil {
+	if err := guest.Process.Signal(unix.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	await(t, "nsenter has stopped", func() bool { // until then it can still reap its child
+		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", guest.Process.Pid))
+		return strings.Contains(string(status), "(stopped)")
+	})
+	if err := os.WriteFile(filepath.Join(dir, "go"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	ctx := within(t)
