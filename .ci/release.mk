@@ -2,7 +2,7 @@
 # checksums. Two builds of one commit with the same versions of Go and BusyBox are the same bytes, because every date is
 # that of the commit. It needs apt-get and Debian's keys (package debian-archive-keyring), but not root.
 
-NFPM   ?= $(GO) run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.2
+NFPM   ?= $(GO) run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.49.1
 REGCTL ?= $(GO) run github.com/regclient/regclient/cmd/regctl@v0.12.1
 SBOM   ?= $(GO) run github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 
