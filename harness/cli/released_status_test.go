@@ -54,6 +54,8 @@ func TestReleasedPlanWithFourStartersGivesItsDrills(t *testing.T) {
 	p.same("the jobs of each runbook", jobs, "map[free-quota.sh:1 rebuild.sh:3 replace-member.sh:8 restore.sh:2]")
 }
 
+var storedRecoveryTime = regexp.MustCompile(`,\s*"recovery_time_ms": ?\d+`)
+
 // The plan got its key `backups` after the drill. A drill of that release is current only with the same plan, so the test
 // compares the drills without that key, and the other rows with it. That release has computed the checksums of a
 // starter in another way, so its pass shows as changed, and has no recovery time.
@@ -74,7 +76,7 @@ func TestReleasedStatusKeepsItsKeysAndMetrics(t *testing.T) {
 
 	namesDrill := func(text string) bool { return strings.Contains(text, "-lost") || strings.HasPrefix(text, "runbooks/") }
 	expectTexts(t, string(keys["drills"]), `"state":"changed since"`)
-	stored := regexp.MustCompile(`,\s*"recovery_time_ms": ?\d+`).ReplaceAll(readStored(t, "../status.json"), nil)
+	stored := storedRecoveryTime.ReplaceAll(readStored(t, "../status.json"), nil)
 	expectKeptOf(t, "status.json", stored, keys, namesDrill)
 	for line := range strings.Lines(fileText(t, "../status.prom")) {
 		series, _, isSample := strings.Cut(line, "} ") // each has the label "plan"

@@ -36,10 +36,10 @@ func (p *planApp) expectNoLeftovers() {
 
 func TestStatusProposesTheUpdateBeforeTheDrills(t *testing.T) {
 	needs.Declare(t, needs.CPU)
-	p := newReleasedImportApp(t)
-	p.call("status", exitViolated, "next: firedrill runbook update")
+	p := newReleasedBackupApp(t)
+	p.call("status", exitInconclusive, "next: firedrill runbook update")
 	p.call("runbook update", exitHeld)
-	p.call("status", exitViolated, "next: firedrill test")
+	p.call("status", exitInconclusive, "next: firedrill test")
 }
 
 func TestUpdateRenewsEveryGeneratedFile(t *testing.T) {

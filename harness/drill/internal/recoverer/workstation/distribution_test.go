@@ -16,7 +16,7 @@ import sys
 from unittest.mock import Mock
 sys.modules["ansible"] = sys.modules["ansible.plugins.callback"] = Mock(CallbackBase=object)
 sys.modules["ansible.release"] = Mock(__version__="2.99.1")
-sys.modules["socket"] = Mock(**{"socket().connect.side_effect": OSError})
+sys.modules["socket"] = Mock(**{"socket.return_value.connect.side_effect": OSError})
 exec(sys.argv[1])
 call = lambda *report: print(report[-1])
 plugin = CallbackModule()
