@@ -39,7 +39,7 @@ type Command struct {
 	ConfigPath string // the node's crictl.yaml
 	Streams    harness.Streams
 	AtTerminal bool // the input is a terminal, or would be one on a real node
-	// Unsupported, if not nil, is told of a call that the original may accept. The caller may discard the error message.
+	// Unsupported, if not nil, reports a call that the original may accept. The caller may discard the error message.
 	Unsupported func()
 }
 

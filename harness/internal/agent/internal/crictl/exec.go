@@ -73,7 +73,7 @@ type container struct {
 	pod     staticpod.Pod
 	root    string // host directory that serves as the container's root
 	etcdDir string // directory with etcd's binaries
-	// unsupported, if not nil, is told of what a script cannot do here. The script may discard the error.
+	// unsupported, if not nil, reports a call that a script cannot make here. The script may discard the error.
 	unsupported func()
 }
 

@@ -38,7 +38,7 @@ type Shell struct {
 	EtcdPID    func() int // 0: etcd is not running
 	SignalEtcd func(context.Context, syscall.Signal) error
 	SyncDisk   func() error // flushes the fault-injection file system, if any
-	// Unsupported is told the name of a command that has refused a call which its original may accept.
+	// Unsupported reports that the named command has refused a call which its original may accept.
 	Unsupported func(command string)
 	// KeepJob takes over the background jobs of a command. done is closed when they have ended, and stop ends them.
 	KeepJob func(command string, done <-chan struct{}, stop func())
