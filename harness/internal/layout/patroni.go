@@ -1,0 +1,217 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net"
+	"net/netip"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+)
+
+// Patroni is a cluster of Patroni that keeps its state in etcd.
+type Patroni struct {
+	Scope  string
+	Prefix string        // /NAMESPACE/SCOPE, without a final slash
+	Nodes  []PatroniNode // in the order of the hosts
+}
+
+// PatroniNode is a unit that runs Patroni.
+type PatroniNode struct {
+	Host, Hostname string // as in Member
+	Unit           string // such as patroni.service
+	Program        string // the path by which the unit starts Patroni
+	User           string // runs the unit
+	SettingsPath   string // the file or the directory that Patroni gets as its argument; "" if it has only variables
+	// Unsupported completes "Patroni ..." with why the node is in no cluster of Patronis, or is "".
+	Unsupported string
+
+	Name          string // the member name
+	Scope, Prefix string // as in Patroni
+
+	Endpoints              []string         // etcd's URLs, without a login
+	EtcdUser, EtcdPassword string           // "": it does not log in with a password
+	TLS                    harness.TLSFiles // CA, ClientCert and ClientKey for etcd
+
+	Settings PatroniSettings
+}
+
+// Patronis returns the clusters of Patroni among the hosts' services, by prefix.
+func (c *Cluster) Patronis() []Patroni {
+	var nodes []PatroniNode
+	for _, m := range slices.Concat(c.Members, c.Others) {
+		nodes = append(nodes, m.PatroniNodes()...)
+	}
+	return GroupPatronis(nodes)
+}
+
+// GroupPatronis returns the clusters of the supported nodes, by prefix.
+func GroupPatronis(nodes []PatroniNode) []Patroni {
+	byPrefix := map[string]Patroni{}
+	for _, p := range nodes {
+		if p.Unsupported == "" {
+			byPrefix[p.Prefix] = Patroni{Scope: p.Scope, Prefix: p.Prefix, Nodes: append(byPrefix[p.Prefix].Nodes, p)}
+		}
+	}
+	return slices.SortedFunc(maps.Values(byPrefix), func(a, b Patroni) int { return strings.Compare(a.Prefix, b.Prefix) })
+}
+
+// PatroniNodes returns those of the host's Services that run Patroni, supported or not.
+func (m Member) PatroniNodes() (nodes []PatroniNode) {
+	n := &node{Host: m.Host, Hostname: m.Hostname, cluster: &Cluster{}, files: map[string]File{}}
+	for _, f := range m.Files {
+		n.files[f.Path] = f
+	}
+	for _, s := range m.Services {
+		if p, found := n.readPatroni(s.Unit); found {
+			nodes = append(nodes, p)
+		}
+	}
+	return nodes
+}
+
+// AddPatroni collects a unit with Patroni's settings, and reports whether the unit runs Patroni.
+func (s *Survey) AddPatroni(unit string) (PatroniNode, bool) {
+	s.AddUnit(unit)
+	return s.node().readPatroni(unit)
+}
+
+// readPatroni reads a unit, and reports whether it runs Patroni. It works on a copy of the node.
+func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
+	n = new(*n)
+	n.Unit = unit
+	s, err := n.readService(unit)
+	if packaged, isPackaged := packagedPatroniUnit(unit); err != nil && isPackaged {
+		n.files = maps.Clone(n.files)
+		n.files[packaged.Path] = packaged
+		s, err = n.readService(unit)
+	}
+	if err != nil {
+		return p, false
+	}
+	for _, key := range []string{"User", "WorkingDirectory", "Environment", "EnvironmentFile", "ExecStart"} {
+		for i, a := range s[key] {
+			s[key][i].value, _ = n.expandSpecifiers(a.value) // an unknown specifier shows as a missing file
+		}
+	}
+	env, envErr := n.environment(s)
+	args, err := commandLine(s.last("ExecStart").value, env)
+	if err != nil {
+		return p, false
+	}
+
+	p = PatroniNode{Host: n.Host, Hostname: n.Hostname, Unit: unit, User: cmp.Or(s.last("User").value, "root")}
+	if p.Program, p.SettingsPath = n.findPatroniCall(args); p.Program == "" {
+		return p, false
+	}
+	if p.SettingsPath != "" && !path.IsAbs(p.SettingsPath) {
+		p.SettingsPath = path.Join("/", strings.TrimLeft(s.last("WorkingDirectory").value, "-~"), p.SettingsPath)
+	}
+	if p.Settings, err = n.readPatroniSettings(p.SettingsPath, env); cmp.Or(envErr, err) != nil {
+		p.Unsupported = "has settings that cannot be read: " + cmp.Or(envErr, err).Error()
+		return p, true
+	}
+	p.applySettings()
+	return p, true
+}
+
+// packagedPatroniUnit returns what matters of a unit in Debian's package, for hosts that get it from their Dockerfile.
+func packagedPatroniUnit(unit string) (_ File, found bool) {
+	const form = "[Service]\nUser=postgres\nEnvironmentFile=-%s\nExecStart=/usr/bin/patroni /etc/patroni/%s.yml\n"
+	text := fmt.Sprintf(form, "/etc/patroni_env.conf", "config")
+	if strings.HasPrefix(unit, "patroni@") {
+		text = fmt.Sprintf(form, "/etc/patroni/env.conf", "%i")
+	} else if unit != "patroni.service" {
+		return File{}, false
+	}
+	return File{Path: "/usr/lib/systemd/system/" + unit, Content: []byte(text)}, true
+}
+
+// findPatroniCall returns the program and the argument of Patroni in a command line, or in the shell script that it runs.
+func (n *node) findPatroniCall(args []string) (program, settings string) {
+	calls := shellscan.Of(args)
+	if script, found := n.file(etcdstart.FileOf(args)); found && !isPatroniProgram(script.Path) {
+		calls = append(calls, shellscan.Calls(script.text())...)
+	}
+	for _, call := range calls {
+		words := append([]string{call.Path}, call.Args...)
+		at := slices.IndexFunc(words, isPatroniProgram)
+		if at < 0 || (at > 0 && !strings.HasPrefix(call.Program, "python")) {
+			continue
+		}
+		if rest := slices.DeleteFunc(words[at+1:], func(word string) bool { return strings.HasPrefix(word, "-") }); len(rest) > 0 {
+			settings = path.Clean(rest[0])
+		}
+		program = words[at]
+	}
+	return program, settings
+}
+
+func isPatroniProgram(name string) bool {
+	return strings.TrimSuffix(path.Base(name), ".py") == "patroni"
+}
+
+// patroniStores are the sections that select a store. Patroni takes the first that it finds: see get_dcs in its dcs/__init__.py.
+var patroniStores = []string{"consul", "etcd", "etcd3", "exhibitor", "kubernetes", "raft", "zookeeper"}
+
+// applySettings sets the fields that come from Settings.
+func (p *PatroniNode) applySettings() {
+	s := p.Settings
+	p.Name = s["name"]
+	p.Scope = s["scope"]
+	namespace, isSet := s["namespace"]
+	if !isSet {
+		namespace = "service"
+	}
+	p.Prefix = path.Join("/", namespace, p.Scope)
+	p.EtcdUser = s["etcd3.username"]
+	p.EtcdPassword = s["etcd3.password"]
+	p.TLS = harness.TLSFiles{CA: s["etcd3.cacert"], ClientCert: s["etcd3.cert"], ClientKey: s["etcd3.key"]}
+	p.readEndpoints()
+
+	switch at := slices.IndexFunc(patroniStores, s.HasSection); {
+	case p.Name == "" || p.Scope == "" || at < 0:
+		p.Unsupported = "has no name, scope or store in the settings that were found"
+	case patroniStores[at] == "etcd":
+		p.Unsupported = "uses etcd's v2 API (the section etcd, not etcd3), whose keys are in no snapshot"
+	case patroniStores[at] != "etcd3":
+		p.Unsupported = "keeps its state in " + patroniStores[at] + ", not in etcd"
+	case s["citus.group"] != "":
+		p.Prefix += "/" + s["citus.group"]
+	}
+}
+
+// readEndpoints follows get_etcd_client in Patroni's dcs/etcd.py.
+func (p *PatroniNode) readEndpoints() {
+	s := p.Settings
+	scheme := cmp.Or(s["etcd3.protocol"], "http")
+	port := cmp.Or(s["etcd3.port"], "2379")
+	hosts := cmp.Or(s["etcd3.hosts"], s["etcd3.host"])
+	if u, err := url.Parse(cmp.Or(s["etcd3.proxy"], s["etcd3.url"])); err == nil && u.Host != "" {
+		scheme, hosts, port = u.Scheme, u.Host, "2379"
+		p.EtcdUser = u.User.Username()
+		p.EtcdPassword, _ = u.User.Password()
+	}
+	for host := range strings.FieldsFuncSeq(hosts, func(r rune) bool { return strings.ContainsRune(", '\"", r) }) {
+		u := url.URL{Host: host}
+		p.Endpoints = append(p.Endpoints, scheme+"://"+net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)))
+	}
+}
+
+// Address returns the host and the port at which other nodes reach the section "restapi" or "postgresql".
+func (p PatroniNode) Address(section string) (host, port string) {
+	address := cmp.Or(p.Settings[section+".connect_address"], p.Settings[section+".listen"])
+	u := url.URL{Host: address}
+	host, _, _ = strings.Cut(u.Hostname(), ",")
+	if ip, _ := netip.ParseAddr(host); host == "" || host == "*" || ip.IsUnspecified() {
+		host = p.Hostname
+	}
+	return host, cmp.Or(u.Port(), map[string]string{"restapi": "8008", "postgresql": "5432"}[section])
+}
