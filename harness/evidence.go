@@ -224,6 +224,8 @@ type Evidence struct {
 	Kubernetes *KubernetesRecord `json:"kubernetes,omitempty"`
 	// Applications are those that cluster.yaml declares, in the order of their names.
 	Applications []ApplicationRecord `json:"applications,omitempty"`
+	// Journals are absent without Applications, and in evidence of older versions.
+	Journals []Journal `json:"journals,omitempty"`
 	// Nodes is absent unless the hosts were Kubernetes nodes.
 	Nodes   []NodesView    `json:"nodes,omitempty"`
 	GameDay *GameDayRecord `json:"game_day,omitempty"` // nil unless the drill was a game day

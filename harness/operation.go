@@ -167,4 +167,6 @@ type Ledger interface {
 	// Keys yields, in byte order, every key that the traffic touched, that the watcher saw, or that was found under the
 	// traffic's prefix.
 	Keys() iter.Seq2[KeyHistory, error]
+	// RecordWrites yields the writes through the declared applications. Those of one application are in order.
+	RecordWrites() iter.Seq2[RecordWrite, error]
 }

@@ -22,6 +22,10 @@ type told struct {
 	err error
 }
 
+func (told) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	return func(func(harness.RecordWrite, error) bool) {}
+}
+
 func (l told) Operations() iter.Seq2[harness.Operation, error] {
 	return func(yield func(harness.Operation, error) bool) {
 		for i, op := range l.ops {

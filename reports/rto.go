@@ -42,6 +42,27 @@ func (r Report) Downtime() outage.Downtime {
 	default:
 		d.IsUnreliable = true
 	}
+	for _, app := range r.Applications {
+		d.Applications = append(d.Applications, r.downtimeOf(app, d.IsUnreliable))
+	}
+	return d
+}
+
+func (r Report) downtimeOf(app Application, isUnreliable bool) outage.Downtime {
+	d := outage.Downtime{
+		Application:  app.Name,
+		Total:        time.Duration(app.Outage) * time.Millisecond,
+		Overhead:     time.Duration(app.OutageOwn) * time.Millisecond,
+		Delay:        time.Duration(app.Delay) * time.Millisecond,
+		Unseen:       time.Duration(app.Unseen) * time.Millisecond,
+		IsIncomplete: app.OutageOpen,
+		IsUnreliable: isUnreliable,
+	}
+	for _, span := range app.Spans {
+		if from := max(span.From, r.Moments[string(harness.Struck)]); span.Status == harness.ApplicationDown && from < span.To {
+			d.Paused += time.Duration(r.paused(from, span.To)) * time.Millisecond
+		}
+	}
 	return d
 }
 

@@ -11,6 +11,10 @@ import (
 // oneKey is a ledger with a single key.
 type oneKey harness.KeyHistory
 
+func (oneKey) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	return func(func(harness.RecordWrite, error) bool) {}
+}
+
 func (k oneKey) Operations() iter.Seq2[harness.Operation, error] {
 	return func(yield func(harness.Operation, error) bool) {
 		for _, o := range k.Ops {

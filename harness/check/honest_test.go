@@ -13,12 +13,23 @@ import (
 
 // book is a ledger in memory. Its errors end its iterators at the last record.
 type book struct {
+	writes   []harness.RecordWrite
 	ops      []harness.Operation
 	seen     []harness.WatchEvent
 	replayed []harness.WatchEvent
 	final    map[string]*harness.KeyState
 	opsErr   error
 	keysErr  error
+}
+
+func (b *book) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	return func(yield func(harness.RecordWrite, error) bool) {
+		for _, w := range b.writes {
+			if !yield(w, nil) {
+				return
+			}
+		}
+	}
 }
 
 func (b *book) Operations() iter.Seq2[harness.Operation, error] {

@@ -259,6 +259,10 @@ func (w *world) replace(m mode, atStrike int64) {
 	}
 }
 
+func (*world) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	return func(func(harness.RecordWrite, error) bool) {}
+}
+
 func (w *world) Operations() iter.Seq2[harness.Operation, error] {
 	return func(yield func(harness.Operation, error) bool) {
 		for _, o := range w.ops {

@@ -69,13 +69,22 @@ func (r *Reader) Close() error {
 
 // Operations yields every operation in order of ID.
 func (r *Reader) Operations() iter.Seq2[harness.Operation, error] {
-	return func(yield func(harness.Operation, error) bool) {
+	return recordsOfKind(r, operationRecord, func(rec record) harness.Operation { return rec.op })
+}
+
+// RecordWrites yields the writes through the applications.
+func (r *Reader) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	return recordsOfKind(r, writeRecord, func(rec record) harness.RecordWrite { return rec.write })
+}
+
+func recordsOfKind[T any](r *Reader, kind byte, content func(record) T) iter.Seq2[T, error] {
+	return func(yield func(T, error) bool) {
 		for rec, err := range records(filepath.Join(r.dir, ledgerFile), ledgerKind) {
 			if err != nil {
-				yield(harness.Operation{}, err)
+				yield(*new(T), err)
 				return
 			}
-			if rec.kind == operationRecord && !yield(rec.op, nil) {
+			if rec.kind == kind && !yield(content(rec), nil) {
 				return
 			}
 		}
@@ -88,6 +97,7 @@ type record struct {
 	op    harness.Operation
 	event harness.WatchEvent
 	key   harness.KeyState
+	write harness.RecordWrite
 }
 
 // records yields the records of a file in order. An error is the last thing that it yields.
@@ -131,6 +141,8 @@ func (d *decoder) record(kind string) record {
 		rec.op = d.operation()
 	case (rec.kind == eventRecord || rec.kind == replayRecord) && kind == ledgerKind:
 		rec.event = d.event()
+	case rec.kind == writeRecord && kind == ledgerKind:
+		rec.write = d.write()
 	case rec.kind == keyRecord && kind == finalKind:
 		rec.key = d.key()
 	default:

@@ -15,6 +15,7 @@ const (
 	eventRecord     = 2
 	keyRecord       = 3
 	replayRecord    = 4 // has the same fields as eventRecord
+	writeRecord     = 5 // a write through an application
 )
 
 // These limits keep a corrupt record with a valid checksum from causing a huge allocation.
@@ -111,6 +112,14 @@ func appendEvent(b []byte, kind byte, e *harness.WatchEvent) []byte {
 	b = binary.LittleEndian.AppendUint64(b, e.Value)
 	b = binary.AppendVarint(b, e.Revision)
 	return binary.AppendVarint(b, int64(e.At))
+}
+
+func appendWrite(b []byte, w *harness.RecordWrite) []byte {
+	b = appendString(appendBool(append(b, writeRecord), w.Acked), w.Application)
+	for _, n := range []int64{w.Number, int64(w.Call), int64(w.Return)} {
+		b = binary.AppendVarint(b, n)
+	}
+	return b
 }
 
 func appendKey(b []byte, k *harness.KeyState) []byte { return appendState(append(b, keyRecord), k) }
@@ -274,6 +283,10 @@ func (d *decoder) effect() harness.Effect {
 
 func (d *decoder) event() harness.WatchEvent {
 	return harness.WatchEvent{Delete: d.bool(), Key: string(d.bytes()), Value: d.fixed(), Revision: d.varint(), At: time.Duration(d.varint())}
+}
+
+func (d *decoder) write() harness.RecordWrite {
+	return harness.RecordWrite{Acked: d.bool(), Application: d.name(), Number: d.varint(), Call: time.Duration(d.varint()), Return: time.Duration(d.varint())}
 }
 
 func (d *decoder) key() harness.KeyState {

@@ -57,13 +57,22 @@ func (w *Writer) Saw(e harness.WatchEvent) error { return w.event(eventRecord, e
 // Replayed records an event from the replay of the recovered cluster's history. See harness.ReplayRecord.
 func (w *Writer) Replayed(e harness.WatchEvent) error { return w.event(replayRecord, e) }
 
+// Wrote records a write through an application.
+func (w *Writer) Wrote(write harness.RecordWrite) error {
+	return w.add(func(b []byte) []byte { return appendWrite(b, &write) })
+}
+
 func (w *Writer) event(kind byte, e harness.WatchEvent) error {
+	return w.add(func(b []byte) []byte { return appendEvent(b, kind, &e) })
+}
+
+func (w *Writer) add(appendRecord func([]byte) []byte) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.err != nil {
 		return w.err
 	}
-	w.blocks.payload = appendEvent(w.blocks.payload, kind, &e)
+	w.blocks.payload = appendRecord(w.blocks.payload)
 	w.err = w.blocks.end()
 	return w.err
 }

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
@@ -20,6 +21,18 @@ type Application struct {
 	Check  string // a command for sh, which succeeds while the application works
 	// BeforeStrike is an optional sh command that runs once, after the last backup and before the fault is injected.
 	BeforeStrike string `yaml:"before-strike"`
+	// Write and List are optional sh commands, which are set together. Write stores the record whose number is $1 or $RECORD, and
+	// List prints the numbers of all records.
+	Write, List string
+	// RPO accepts the loss of records that are at most this old at the fault.
+	RPO time.Duration `yaml:"rpo"`
+	// AcceptChanges are the parts of the check's output that may change. In each, * stands for any characters but spaces.
+	AcceptChanges []string `yaml:"accept-changes"`
+}
+
+// Commands returns all commands of the application as one script.
+func (a Application) Commands() string {
+	return strings.Join([]string{a.Check, a.BeforeStrike, a.Write, a.List}, "\n")
 }
 
 const applicationExample = "for example: applications: {orders: {prefix: /orders/, host: app-1, check: curl -fsS localhost:8080/ready}}"
@@ -46,6 +59,9 @@ func (c *Cluster) validateApplication(app Application) error {
 			return hint.Add(fmt.Errorf("the application %s has no %s", app.Name, required.key), applicationExample)
 		}
 	}
+	if err := app.validateData(); err != nil {
+		return err
+	}
 	if c.HostNamed(app.Host) != "" {
 		return nil
 	}
@@ -55,6 +71,28 @@ func (c *Cluster) validateApplication(app Application) error {
 	}
 	return hint.Add(fmt.Errorf("the application %s refers to the host %q, which is not a node", app.Name, words.Clip(app.Host, maxQuoted)),
 		"the nodes are %s; add a node with hosts: {NAME: {etcd: false}}", words.And(nodes))
+}
+
+// validateData checks the keys that decide how the application's data is judged.
+func (a Application) validateData() error {
+	const commands = "write stores the record whose number is $1, and list prints the numbers of all records"
+	switch hasWrite, hasList := strings.TrimSpace(a.Write) != "", strings.TrimSpace(a.List) != ""; {
+	case !hasList && a.Write+a.List != "":
+		return hint.Add(fmt.Errorf("the application %s has no list command to go with write", a.Name), commands)
+	case !hasWrite && hasList:
+		return hint.Add(fmt.Errorf("the application %s has no write command to go with list", a.Name), commands)
+	case !hasWrite && a.RPO != 0:
+		return hint.Add(fmt.Errorf("the application %s has an rpo, but no write and list", a.Name), commands)
+	case a.RPO < 0:
+		return fmt.Errorf("the rpo of the application %s must not be negative, got %s", a.Name, a.RPO)
+	}
+	for _, pattern := range a.AcceptChanges {
+		if !strings.Contains(pattern, "*") {
+			return hint.Add(fmt.Errorf("%q in accept-changes of the application %s has no *", words.Clip(pattern, maxQuoted), a.Name),
+				`write * for the part of the check's output that may change, as in accept-changes: ["primary *"]`)
+		}
+	}
+	return nil
 }
 
 // lineOfApplication returns the line that declares an application, or 0. It searches only under the applications key, because a

@@ -18,13 +18,19 @@ func TestApplicationsAreReadInTheOrderOfTheirNames(t *testing.T) {
 
 func TestWrongApplicationsNameTheirLine(t *testing.T) {
 	for text, want := range map[string]string{
-		"web:":                                  "the application web has no prefix",
-		"a: {prefix: /a, check: b}":             "the application a has no host",
-		"a: {prefix: /a, host: n1, check: ' '}": "the application a has no check",
-		"a: {prefix: /a, host: db, check: b}":   "the application a refers to the host \"db\", which is not a node\nhint: the nodes are n1 and web",
-		"a b: {prefix: /a, host: n1, check: b}": `"a b" is not a valid application name`,
-		"a: {chek: b}":                          "unknown key \"chek\"\nhint: did you mean check?",
-		"- {prefix: /a}":                        "applications must be a mapping of keys to values",
+		"web:":                                                             "the application web has no prefix",
+		"a: {prefix: /a, check: b}":                                        "the application a has no host",
+		"a: {prefix: /a, host: n1, check: ' '}":                            "the application a has no check",
+		"a: {prefix: /a, host: db, check: b}":                              "the application a refers to the host \"db\", which is not a node\nhint: the nodes are n1 and web",
+		"a b: {prefix: /a, host: n1, check: b}":                            `"a b" is not a valid application name`,
+		"a: {prefix: /a, host: n1, check: b, write: c}":                    "the application a has no list command",
+		"a: {prefix: /a, host: n1, check: b, list: c}":                     "the application a has no write command",
+		"a: {prefix: /a, host: n1, check: b, rpo: 5s}":                     "the application a has an rpo, but no write and list",
+		"a: {prefix: /a, host: n1, check: b, write: c, list: d, rpo: -5s}": "the rpo of the application a must not be negative",
+		"a: {prefix: /a, host: n1, check: b, write: c, list: d, rpo: 5}":   "rpo must be a duration",
+		"a: {prefix: /a, host: n1, check: b, accept-changes: [primary]}":   `"primary" in accept-changes of the application a has no *`,
+		"a: {chek: b}":   "unknown key \"chek\"\nhint: did you mean check?",
+		"- {prefix: /a}": "applications must be a mapping of keys to values",
 	} {
 		_, err := loadWithJob(t, "applications:\n  "+text)
 		NewWithT(t).Expect(err).To(MatchError(ContainSubstring("cluster.yaml:3: "+want)), text)

@@ -34,7 +34,7 @@ func normalize(key string, n *yaml.Node, t reflect.Type) (*yaml.Node, []error) {
 	case n.Decode(reflect.New(t).Interface()) == nil && (kind != reflect.Int || n.ShortTag() == "!!int"):
 		return n, nil
 	}
-	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number"}[t.Kind()]
+	wanted := map[reflect.Kind]string{reflect.Bool: "true or false", reflect.Int: "a whole number", reflect.Int64: "a duration, such as 5s"}[t.Kind()]
 	return nil, []error{fmt.Errorf("%d: %s must be %s, got %q", n.Line, key, cmp.Or(wanted, "a string"), words.Clip(n.Value, maxQuoted))}
 }
 

@@ -65,3 +65,8 @@ func (l *watchedLedger) Keys() iter.Seq2[harness.KeyHistory, error] {
 	l.read = true
 	return l.Ledger.Keys()
 }
+
+func (l *watchedLedger) RecordWrites() iter.Seq2[harness.RecordWrite, error] {
+	l.read = true
+	return l.Ledger.RecordWrites()
+}

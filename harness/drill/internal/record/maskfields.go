@@ -19,14 +19,14 @@ type exception struct {
 // password happens to be a part of its value. A field that can quote a runbook, a team or a program does not belong here.
 var unmasked = []exception{
 	{
-		names: `ApplicationStage ApplicationStatus CallAction CertificateFlaw CertificateUse Complication DataOrigin EffectChange
-			EffectObject FindingKind JobOccasion Keeping LackKind ListReason Mark ObjectWrong Occurrence Phase ProblemKind Replacement
-			StepKind StepOutcome SupervisorCallKind`,
+		names: `ApplicationChangeKind ApplicationStage ApplicationStatus CallAction CertificateFlaw CertificateUse Complication
+			DataOrigin EffectChange EffectObject FindingKind JobOccasion Keeping LackKind ListReason Mark ObjectWrong Occurrence Phase
+			ProblemKind Replacement StepKind StepOutcome SupervisorCallKind`,
 		reason: "their values are constants of firedrill",
 	},
 	{
 		names: `Evidence.Drill Evidence.Scenario Evidence.Runtime Evidence.TrafficPrefix Batch.ID Batch.Plan Batch.Scenarios
-			Batch.WithoutRunbook TrialSpec.Name CacheRecord.Name InformerRecord.Name LeaseView.Keys LeaseView.Found`,
+			Batch.WithoutRunbook TrialSpec.Name CacheRecord.Name InformerRecord.Name LeaseView.Keys LeaseView.Found ApplicationRecord.Name`,
 		reason: "firedrill chooses these names, and finds keys, trials and other drills by them",
 	},
 	{

@@ -35,6 +35,7 @@ var ownFields = map[string]string{
 	"InformerRecord":    "Name",
 	"JobFailure":        "Host File",
 	"JobRun":            "Host",
+	"Journal":           "Host Unit File",
 	"KubernetesRecord":  "Version LeaderElection Wrong Components",
 	"Lack":              "Host Place",
 	"LeftRunning":       "Host",

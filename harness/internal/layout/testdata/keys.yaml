@@ -160,7 +160,7 @@
       meaning: the names of aws profiles and rclone remotes
 
 - title: Applications
-  text: NAME is the name of [the application](../12-docker-and-applications.md#check-your-application) in results. Only `before-strike` is optional.
+  text: NAME is the name of [the application](../12-docker-and-applications.md#check-your-application) in results. `prefix`, `host` and `check` are required.
   rows:
     - key: applications.NAME.prefix
       meaning: the prefix of its keys. `dataset-intact` leaves them out. The drill warns if there are none.
@@ -170,3 +170,11 @@
       meaning: a command for `sh`. Exit status 0 means that the application works. It runs as root once a second, and fails after 10 s.
     - key: applications.NAME.before-strike
       meaning: a command that runs once between the last backup and the disaster
+    - key: applications.NAME.accept-changes
+      meaning: a list of the parts of the check's output that [may change](../12-docker-and-applications.md#accept-a-change), such as `primary *`. Any other change fails the drill.
+    - key: applications.NAME.write
+      meaning: a command that [stores a record](../12-docker-and-applications.md#prove-your-applications-data) with the number in `$1` and `$RECORD`. Exit status 0 acknowledges it. It runs once a second, and fails after 10 s.
+    - key: applications.NAME.list
+      meaning: a command that prints the numbers of all records, one on each line. `write` and `list` require each other.
+    - key: applications.NAME.rpo
+      meaning: accepts the loss of records that are at most this old at the disaster, such as `5s`. Without it, only records in etcd's own keys may be lost.

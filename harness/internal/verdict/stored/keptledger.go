@@ -13,6 +13,7 @@ const maxKeptRecords = 50_000
 // keptLedger decodes a short operation log once for all checks, which therefore must not change its records. A longer log is
 // streamed each time.
 type keptLedger struct {
+	harness.Ledger
 	operations iter.Seq2[harness.Operation, error]
 	keys       iter.Seq2[harness.KeyHistory, error]
 }
@@ -28,6 +29,7 @@ func withKeptLedger(ev *harness.Evidence) *harness.Evidence {
 
 func newKeptLedger(l harness.Ledger) *keptLedger {
 	return &keptLedger{
+		Ledger:     l,
 		operations: keepIfShort(l.Operations(), func(harness.Operation) int { return 1 }),
 		keys:       keepIfShort(l.Keys(), func(k harness.KeyHistory) int { return 1 + len(k.Ops) + len(k.Seen) + len(k.Replayed) }),
 	}
