@@ -106,6 +106,7 @@ func (a *app) initExample(ctx context.Context, dir *planfile.Directory, o initOp
 	}
 
 	a.listWritten(dir, written)
+	a.listAcceptedHazards(draft)
 	a.warnOfIgnored(ctx, slices.Concat(generate.PathsIn(o.dir, written), generate.FilesOfCluster(filepath.Join(o.dir, planfile.ClusterDir), nil))...)
 	a.sayNext(o.dir, "this is an example; `firedrill init DIR --from HOSTS` writes a plan for your own nodes. Try it",
 		"  firedrill test data-lost   # destroys etcd's data in containers, and tests the restore script")
@@ -177,6 +178,8 @@ func (a *app) writePlanOfCluster(ctx context.Context, dir *planfile.Directory, o
 		a.console.WarnOnce("the plan has no runbook for " + words.And(uncovered))
 	}
 
+	a.listAcceptedHazards(draft)
+
 	if draft.StarterJob != nil {
 		a.console.Say("%s", generate.HowToInstall(draft, job))
 		if note := draft.StarterJob.UnsavedKeys; note != "" {
@@ -214,6 +217,12 @@ func (a *app) listWritten(dir *planfile.Directory, names []string) {
 	if !dir.InRepository {
 		a.console.Say("GitHub reads .github only at the root of a repository:\n" +
 			"  if this directory ends up inside another repository, move the workflow to the root, and set its paths and working-directory")
+	}
+}
+
+func (a *app) listAcceptedHazards(draft planfile.Draft) {
+	if text := draft.DescribeHazards(); text != "" {
+		a.console.Say("%s", text)
 	}
 }
 

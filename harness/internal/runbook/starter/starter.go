@@ -85,7 +85,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		return etcdconfig.Of(m.Flags).Get("initial-cluster-state") == "existing"
 	})
 	r.Warnings = s.Warnings
-	if c.Auth != nil {
+	if c.Auth != nil && len(c.Applications) == 0 { // otherwise the check is about these clients
 		r.AcceptHazards = append(r.AcceptHazards, "old-tokens-work")
 	}
 	if c.Kubernetes != nil && r.File == restoreFile { // no restore can keep the objects that changed after its snapshot

@@ -79,7 +79,12 @@ func (g Generator) EmptyDraft(cluster string) (planfile.Draft, error) {
 	if err != nil {
 		return planfile.Draft{}, err
 	}
+	var users []string
+	if facts.Auth != nil {
+		users = slices.Sorted(maps.Keys(facts.Auth.Passwords))
+	}
 	return planfile.Draft{
+		Users:          users,
 		Cluster:        cluster,
 		HasEtcdVersion: planfile.NamesEtcdRelease(cluster, g.Cache),
 		HasSize:        facts.DatabaseBytes > 0,

@@ -110,10 +110,6 @@ func (g Generator) omitRefused(draft *planfile.Draft) (warnings []string, err er
 			warnings = append(warnings, fmt.Sprintf("the plan does not test %s with the replacement %q: %s", runbook.Disaster, refused.Replacement, refused.Reason))
 		}
 		runbook.LosesBackupJob = g.losesBackupJob(*draft, runbook, disaster)
-		if runbook.LosesBackupJob {
-			warnings = append(warnings, runbook.Disaster+" can leave no host that takes backups, so the plan accepts the hazard backup-job-remains; "+
-				"run the backup job on every member to avoid it")
-		}
 		kept = append(kept, runbook)
 	}
 

@@ -26,8 +26,9 @@ type Draft struct {
 	HasEtcdVersion bool   // the cluster's files name a release of etcd
 	HasSize        bool   // they state the size of the database
 	HasBackupJob   bool
-	Kubernetes     bool   // the drills require Kubernetes nodes
-	SampleBackup   string // the file for rehearsals; "": none
+	Kubernetes     bool     // the drills require Kubernetes nodes
+	SampleBackup   string   // the file for rehearsals; "": none
+	Users          []string // those of etcd whose passwords the cluster's files have
 	Runbooks       []Runbook
 	Omitted        []Omission
 	StarterFiles   map[string]string // as starter.Files returns them
@@ -62,11 +63,6 @@ type Refusal struct {
 	Reason      string
 }
 
-// majorityReturns reports whether a drill of a runbook ends with the return of a lost majority, with its old disks.
-func (d Draft) majorityReturns(r Runbook) bool {
-	return r.Disaster == "quorum-lost" && d.HostsStayAway(r)
-}
-
 // TotalLossAfter returns the runbook for the loss of every host if that drill follows another one in the plan, or else nil.
 func (d Draft) TotalLossAfter(other Runbook) *Runbook {
 	at := slices.IndexFunc(d.Runbooks, func(r Runbook) bool { return r.Disaster == "data-lost" })
@@ -88,10 +84,9 @@ func (r Runbook) Path() string { return path.Join(RunbookDir, r.File) }
 func (d Draft) files() (map[string][]byte, error) {
 	const name = Name + ".tmpl"
 	t, err := template.New(name).Funcs(template.FuncMap{
-		"yaml":            inlineYAML,
-		"oneLine":         func(text string) string { return strings.Join(strings.Fields(text), " ") },
-		"newSalt":         NewSalt,
-		"majorityReturns": d.majorityReturns,
+		"yaml":    inlineYAML,
+		"oneLine": func(text string) string { return strings.Join(strings.Fields(text), " ") },
+		"newSalt": NewSalt,
 	}).ParseFS(example, "example/"+name)
 	if err != nil {
 		return nil, err
