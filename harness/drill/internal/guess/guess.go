@@ -2,9 +2,11 @@ package guess
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
@@ -33,7 +35,18 @@ func (r Recorder) Listen(ctx context.Context, h realhost.Host) {
 func (r Recorder) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
 	report, _ := realstep.Of(c)
 	r.Take(ctx, report)
+	r.NoteUnsupported(report)
 	return 0, nil
+}
+
+// NoteUnsupported records a call outside the recovery that an imitation has refused. The caller may hide the error and go on,
+// where the original would have done something unknown. So that can explain any failure, and can hide a mistake.
+func (r Recorder) NoteUnsupported(report realstep.Step) {
+	const reason = "the backup job or a service has called %s in a way that the drill's imitation does not support; change that call"
+	if report.Kind == realstep.Lack && report.Key == string(harness.LacksProgram) {
+		program, _, _ := strings.Cut(report.Title, " ")
+		r.Site.Recorder.AddLimitation(harness.Limitation{Reason: fmt.Sprintf(reason, program), PreventsPass: true})
+	}
 }
 
 // Take records a report of a guess. Any other report is returned with done unset. So is that of a name at which TLS may fail, as

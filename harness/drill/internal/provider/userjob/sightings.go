@@ -49,6 +49,7 @@ type reportsOf struct {
 func (r reportsOf) Do(ctx context.Context, c bastion.Call, _ harness.Streams) (int, error) {
 	report, _ := realstep.Of(c)
 	report, _ = r.guesses.Take(ctx, report)
+	r.guesses.NoteUnsupported(report)
 	s := harness.Sighting{Missing: harness.Lack{Name: report.Title, Host: r.guesses.Host}}
 	switch {
 	case report.Kind == realstep.Unreached:
