@@ -30,7 +30,7 @@ func arrange(nodes, others []*node) error {
 		return err
 	}
 	for _, n := range nodes {
-		n.learnListedHost(slices.Concat(nodes, others))
+		n.noteUnknownListedHost(slices.Concat(nodes, others))
 	}
 	founder, initial, err := initialCluster(nodes)
 	if err != nil {

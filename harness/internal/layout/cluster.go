@@ -112,6 +112,10 @@ type Member struct {
 	System   System
 	Login    Login
 
+	// UnknownListedHost is the name or the address in its own entry of initial-cluster, if the files do not say whether that is
+	// this host. The entry may be stale, because etcd ignores it once it has data.
+	UnknownListedHost string
+
 	Container *Container // nil: etcd does not run in Docker
 	// DockerStart is the script that starts the containers of a host without etcd, or "".
 	DockerStart string

@@ -1,7 +1,7 @@
 package layout
 
 import (
-	"net/netip"
+	"fmt"
 	"net/url"
 	"slices"
 	"strings"
@@ -67,30 +67,31 @@ func (m Member) isAt(host string) bool {
 	return isHost(m.Hostname) || slices.ContainsFunc(m.Aliases, isHost) || (m.Address.IsValid() && host == m.Address.String())
 }
 
-// learnListedHost gives the node the name or the address under which its own initial cluster lists it, unless the files
-// contradict that. etcd has bootstrapped from these settings only if both URLs lead to the same address.
-func (n *node) learnListedHost(all []*node) {
-	listed := listedURLs(n.config, n.Name)
-	if len(listed) != 1 {
-		return
+// noteUnknownListedHost sets UnknownListedHost. A name of the node under another domain resolves like every such name.
+func (n *node) noteUnknownListedHost(all []*node) {
+	for _, text := range listedURLs(n.config, n.Name) {
+		u, err := url.Parse(text)
+		if err != nil {
+			continue
+		}
+		host := u.Hostname()
+		isKnown := host == "localhost" || slices.ContainsFunc(all, func(other *node) bool { return other.isAt(host) })
+		isOwnLabel := func(name string) bool { return firstLabel(name) == firstLabel(host) }
+		mayBeAddress := IsAddress(host) && !n.Address.IsValid()
+		mayBeName := firstLabel(host) != "" && !isOwnLabel(n.Hostname) && !slices.ContainsFunc(n.Aliases, isOwnLabel)
+		if !isKnown && (mayBeAddress || mayBeName) {
+			n.UnknownListedHost = host
+			n.notes = append(n.notes, n.errorf("initial-cluster", "%s", n.UnknownListedHostProblem()).Error())
+		}
 	}
-	u, listedErr := url.Parse(listed[0])
-	own, ownErr := url.Parse(n.PeerURL)
-	if listedErr != nil || ownErr != nil || u.Scheme != own.Scheme || u.Port() != own.Port() || !n.isAt(own.Hostname()) {
-		return
-	}
-	host := u.Hostname()
-	if host == "localhost" || slices.ContainsFunc(all, func(other *node) bool { return other.isAt(host) }) {
-		return
-	}
+}
 
-	switch address, err := netip.ParseAddr(host); {
-	case err != nil && hostName.MatchString(host):
-		n.Aliases = append(n.Aliases, host)
-	case IsAddress(host) && !n.Address.IsValid():
-		n.Address = address
-	default:
-		return
+// UnknownListedHostProblem says what is unknown about UnknownListedHost, and how to settle it.
+func (m Member) UnknownListedHostProblem() string {
+	key := "aliases"
+	if IsAddress(m.UnknownListedHost) {
+		key = "address"
 	}
-	n.notes = append(n.notes, n.errorf("initial-cluster", "%s is assumed to be the same host as %s", host, own.Hostname()).Error())
+	return fmt.Sprintf("initial-cluster lists %s at %s, which may be that host or a stale entry; set the host's `%s` in %s, or correct the entry",
+		m.Name, m.UnknownListedHost, key, settingsFile)
 }

@@ -18,11 +18,12 @@ func TestSettingsThatEtcdAcceptsAreNotRefused(t *testing.T) {
 		files   string
 		birth   []string // of b
 		address string
-		aliases []string
+		unknown string
 	}{
 		"known addresses in the list":   {files: addresses + both(byAddress, ""), address: "192.0.2.2"},
-		"unknown addresses in the list": {files: both(byAddress, ""), address: "192.0.2.2"},
-		"other names in the list":       {files: both(byDomain, ""), aliases: []string{"b.example"}},
+		"unknown addresses in the list": {files: both(byAddress, ""), birth: []string{"initial-cluster=" + byName}, unknown: "192.0.2.2"},
+		"a domain in the list":          {files: both(byDomain, ""), birth: []string{"initial-cluster=" + byName}},
+		"an unknown name in the list":   {files: both("a=http://a:2380,b=http://old:2380", ""), birth: []string{"initial-cluster=" + byName}, unknown: "old"},
 		"an advertised address":         {files: both(byName, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://192.0.2.2:2380"), address: "192.0.2.2"},
 		"an old port in the list": {
 			files: both(byName, "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://b:1"), birth: []string{"initial-cluster=a=http://a:2380,b=http://b:1"},
@@ -50,7 +51,8 @@ func TestSettingsThatEtcdAcceptsAreNotRefused(t *testing.T) {
 			g := NewWithT(t)
 			g.Expect(b.Name).To(Equal("b"))
 			g.Expect(b.Birth).To(Equal(c.birth))
-			g.Expect(b.Aliases).To(ConsistOf(c.aliases))
+			g.Expect(b.Aliases).To(BeEmpty())
+			g.Expect(b.UnknownListedHost).To(Equal(c.unknown))
 			if c.address != "" {
 				g.Expect(b.Address.String()).To(Equal(c.address))
 			}
@@ -61,7 +63,7 @@ func TestSettingsThatEtcdAcceptsAreNotRefused(t *testing.T) {
 func TestListedPeerURLsMustLeadToTheAdvertisedOnes(t *testing.T) {
 	for listed, want := range map[string][]string{"http://192.0.2.1:2380": {"http://192.0.2.1:2380"}, "http://a:1": nil} {
 		t.Chdir(t.TempDir())
-		write(t, member("a", "a="+listed, ""))
+		write(t, "-- cluster.yaml --\nhosts: {a: {address: 192.0.2.1}}\n"+member("a", "a="+listed, ""))
 		NewWithT(t).Expect(load(t, "c", 0).Members[0].ListedPeerURLs()).To(Equal(want))
 	}
 }

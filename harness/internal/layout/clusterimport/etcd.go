@@ -20,6 +20,7 @@ func (n *node) readEtcd(units map[string]string) {
 	n.findVersion()
 	n.findAuth()
 	n.findPeers()
+	n.addListedNames()
 	n.findBoot(units)
 	if n.etcd.unit != "" {
 		properties := n.properties(n.etcd.unit)

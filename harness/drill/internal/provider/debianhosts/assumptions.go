@@ -43,6 +43,9 @@ func (p *Provider) recordDepartures() {
 			recorder.AddAssumption("a start script that sets up no users or keys in an empty etcd")
 			recorder.AddLimitation(skippedFirstStart)
 		}
+		if m.UnknownListedHost != "" { // members that a recovery lists there cannot reach each other, and no error need name it
+			recorder.AddLimitation(harness.Limitation{Reason: m.UnknownListedHostProblem()})
+		}
 		for _, name := range m.OtherEtcds {
 			recorder.AddAssumption("no second etcd (%s was ignored)", name)
 		}
