@@ -125,7 +125,9 @@ func expectUsualCommandsOfDocker(w watched) {
 	w.do("docker pull " + imageWithShell + "; cd /opt/etcd; docker-compose pull; sudo -u ops docker compose ps")
 	w.Expect(w.bash(w, "docker exec -it etcd etcdctl version")).To(ContainSubstring("not a TTY"))
 	w.Expect(w.bash(w, "docker exec etcd sh -c true")).To(ContainSubstring("executable file not found"))
-	w.do("FIREDRILL_TERMINAL=1 docker exec -it etcd etcdctl version")
+	const session = "exec < <(:); export FIREDRILL_TERMINAL=$(readlink /proc/self/fd/0); " // as behind ssh -t
+	w.do(session + "docker exec -it etcd etcdctl version")
+	w.Expect(w.bash(w, session+"echo | docker exec -it etcd etcdctl version")).To(ContainSubstring("not a TTY"))
 	w.do("docker run --rm --init --memory 512m --oom-score-adj -999 --ulimit memlock=-1:-1 --user 1001 --read-only " +
 		imageWithShell + " etcdctl --endpoints m1:2379 endpoint health")
 

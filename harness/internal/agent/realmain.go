@@ -83,8 +83,9 @@ func runCrictl(args []string) int {
 // The script in front of docker has the same rule.
 func isAtTerminal() bool {
 	in, _ := os.Stdin.Stat()
-	typed, _ := os.Stat("/usr/local/lib/firedrill/input") // it exists only with a runbook
-	return term.IsTerminal(int(os.Stdin.Fd())) || os.SameFile(in, typed) || os.Getenv("FIREDRILL_TERMINAL") != ""
+	typed, _ := os.Stat(realstep.InputPath) // it exists only with a runbook
+	name, err := os.Readlink("/proc/self/fd/0")
+	return term.IsTerminal(int(os.Stdin.Fd())) || os.SameFile(in, typed) || (err == nil && name == os.Getenv(realstep.TerminalVariable))
 }
 
 // reportUnsupported reports a call that an imitation lacks as a missing program.

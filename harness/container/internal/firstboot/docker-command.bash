@@ -5,7 +5,7 @@ program=/usr/libexec/docker/docker
 args=("$@")
 
 # lacks_terminal reports whether the input would be a person's terminal: that of the runbook itself, or of its ssh -t.
-lacks_terminal() { [[ ! -t 0 && ( /dev/stdin -ef /usr/local/lib/firedrill/input || -n $FIREDRILL_TERMINAL ) ]]; }
+lacks_terminal() { [[ ! -t 0 && ( /dev/stdin -ef /usr/local/lib/firedrill/input || $FIREDRILL_TERMINAL == "$(readlink /proc/self/fd/0 || echo closed)" ) ]]; }
 
 # drop_input removes -i if -t follows or precedes it, because docker refuses both without a terminal. A shell needs its input.
 drop_input() {

@@ -35,7 +35,7 @@ func (l stepLog) Do(_ context.Context, c Call, s harness.Streams) (int, error) {
 }
 
 // forced runs a command as sshd's ForceCommand does, and returns what it printed and how it ended.
-func forced(t *testing.T, socket, command, input string) string {
+func forced(t *testing.T, socket, command, input string, env ...string) string {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -43,6 +43,7 @@ func forced(t *testing.T, socket, command, input string) string {
 	}
 	cmd := exec.CommandContext(t.Context(), self, "record", "ssh")
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), realstep.SocketVariable + "=" + socket, realstep.PlaceVariable + "=r.sh:3", "SSH_ORIGINAL_COMMAND=" + command}
+	cmd.Env = append(cmd.Env, env...)
 	var out, errOut strings.Builder
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(input), &out, &errOut
 	if err := cmd.Run(); cmd.ProcessState == nil {
@@ -75,6 +76,16 @@ func TestAnSSHCommandIsRecordedAndRunsAsItWould(t *testing.T) {
 	} {
 		if got := forced(t, socket, tt[0], tt[1]); got != tt[2] {
 			t.Errorf("%s: got %.80q, want %.80q", tt[0], got, tt[2])
+		}
+	}
+}
+
+func TestOnlyTheInputOfAnSSHSessionStandsForItsTerminal(t *testing.T) {
+	const isTerminal = `test "$(readlink /proc/self/fd/0)" = "$FIREDRILL_TERMINAL"`
+	for command, want := range map[string]string{isTerminal: "0", "echo | " + isTerminal: "1", "exec </dev/null; " + isTerminal: "1"} {
+		got := forced(t, filepath.Join(t.TempDir(), "no-drill"), command, "", realstep.TerminalVariable+"=1")
+		if got != "||exit status "+want {
+			t.Errorf("%s: got %q, want the status %s", command, got, want)
 		}
 	}
 }

@@ -26,3 +26,7 @@ func PeekAnswers(in io.Reader) io.Reader {
 	}
 	return io.NewSectionReader(file, taken, answers.Size()-taken)
 }
+
+// TerminalVariable is set behind the runbook's `ssh -t`, which gets no terminal in a drill. It names the input that a person's
+// terminal would be, as /proc/self/fd/0 does.
+const TerminalVariable = "FIREDRILL_TERMINAL"

@@ -201,6 +201,22 @@ func TestSSHSwallowsNoAnswers(t *testing.T) {
 	}
 }
 
+func TestSSHAsksForATerminalOnlyIfItHasOne(t *testing.T) {
+	files := map[string]string{
+		"input": "", "fake": "#!/bin/sh\necho \"${FIREDRILL_TERMINAL-none}\"\n",
+		"ssh": strings.NewReplacer(ownDir, ".", "/usr/bin/ssh", "./fake").Replace(embedded("ssh")),
+	}
+	const session = `exec < <(:); export FIREDRILL_TERMINAL=$(readlink /proc/self/fd/0); ` // on a host, behind ssh -t
+	for command, want := range map[string]string{
+		"./ssh -t m1 ls <input": "1", "./ssh m1 ls <input": "none", ": | ./ssh -t m1 ls": "none",
+		session + "./ssh -t m2 ls": "1", session + "./ssh m2 ls": "none", session + ": | ./ssh -t m2 ls": "none",
+	} {
+		if got := inBash(t, command, files); got != want+"\n" {
+			t.Errorf("%s: the host gets %q, want %q", command, got, want)
+		}
+	}
+}
+
 // inBash runs a harmless command in a directory with these files, and returns its output.
 func inBash(t *testing.T, text string, files map[string]string) string {
 	t.Helper()

@@ -61,6 +61,7 @@ type Workstation struct {
 // New returns the workstation of a site. e answers the calls that come from it and from the hosts.
 func New(s *site.Site, cluster *layout.Cluster, e bastion.Estate) *Workstation {
 	w := &Workstation{site: s, layout: cluster, estate: e, Files: map[string]string{
+		"/usr/local/bin/ssh":                          embedded("ssh"),
 		"/etc/ssh/ssh_config.d/firedrill-record.conf": "SendEnv FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_TERMINAL\n",
 		"/etc/sudoers.d/firedrill-record":             "Defaults env_keep += \"FIREDRILL_BY FIREDRILL_AT FIREDRILL_TASK FIREDRILL_TERMINAL FIREDRILL_BASTION FIREDRILL_RECORDED BASH_ENV\"\n",
 	}}
@@ -79,7 +80,6 @@ func embedded(name string) string {
 // ownFiles returns the files that only the workstation gets.
 func (w *Workstation) ownFiles() map[string]string {
 	return map[string]string{
-		"/usr/local/bin/ssh":  embedded("ssh"),
 		ownDir + "/link":      embedded("link"),
 		ownDir + "/inventory": inventory(w.layout),
 

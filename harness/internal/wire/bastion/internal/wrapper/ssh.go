@@ -46,6 +46,10 @@ func recordSSH() (code int) {
 		streams.tapLog()
 	case !terminal:
 		streams.tapAll()
+		if os.Getenv(realstep.TerminalVariable) != "" {
+			input, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", streams.files[syscall.Stdin].Fd()))
+			_ = os.Setenv(realstep.TerminalVariable, input)
+		}
 	}
 	var status syscall.WaitStatus
 	code = Step(step, func() realstep.Result {
