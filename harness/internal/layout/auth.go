@@ -1,8 +1,11 @@
 package layout
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
@@ -11,29 +14,53 @@ import (
 type Auth struct {
 	Passwords     map[string]string // by user
 	ByCertificate bool              // the common name of each client's certificate is a user
+	IsAssumed     bool              // no login was observed on the nodes, so drills and runbooks use a password
+	Applications  map[string]string // the passwords in the applications' settings, by user
+}
+
+// Operator returns the user and the password of the runbooks and the backup job: root, or else a user that is no application's.
+func (a *Auth) Operator() (user, password string) {
+	all := slices.Sorted(maps.Keys(a.Passwords))
+	own := slices.DeleteFunc(slices.Clone(all), func(user string) bool { return a.Applications[user] != "" })
+	user = cmp.Or(append(own, all...)...)
+	if a.Passwords["root"] != "" {
+		user = "root"
+	}
+	return user, a.Passwords[user]
 }
 
 // The values of auth in cluster.yaml.
 const (
-	NoAuth        = "none"
-	byPassword    = "password"
-	byCertificate = "certificate"
+	NoAuth          = "none"
+	PasswordAuth    = "password"
+	CertificateAuth = "certificate"
+	UnknownAuth     = "unknown" // etcd requires a login
 )
+
+func (s settings) hasAuth() bool { return s.Auth != NoAuth && (s.Auth != "" || len(s.Passwords) > 0) }
 
 func (c *Cluster) readAuth(given settings, first *node) error {
 	switch file := path.Join(c.Name, settingsFile); {
 	case given.Auth == NoAuth:
 		c.StatesNoAuth = true
 		return nil
-	case given.Auth == "" && len(given.Passwords) == 0:
+	case !given.hasAuth():
 		return nil
 	case c.Kubernetes != nil:
 		return hint.ForOptions(hint.Add(fmt.Errorf("%s: --kubernetes requires etcd without authentication, as kubeadm sets it up", file), "omit --kubernetes"),
 			"kubernetes")
-	case given.Auth == byCertificate && !first.config.Bool("client-cert-auth"): // AuthInfoFromCtx in server/etcdserver/v3_server.go
+	case given.Auth == CertificateAuth && !first.config.Bool("client-cert-auth"): // AuthInfoFromCtx in server/etcdserver/v3_server.go
 		return hint.Add(fmt.Errorf("%s: etcd cannot authenticate users by certificate, because %s does not set client-cert-auth", file, first.Hostname),
-			"set `auth: %s`", byPassword)
+			"set `auth: %s`", PasswordAuth)
 	}
-	c.Auth = &Auth{Passwords: given.Passwords, ByCertificate: given.Auth == byCertificate}
+	c.Auth = &Auth{Passwords: given.Passwords, ByCertificate: given.Auth == CertificateAuth, IsAssumed: given.Auth == UnknownAuth}
+	c.Auth.Applications = map[string]string{}
+	for _, m := range c.Hosts() {
+		for _, p := range m.PatroniNodes() {
+			if p.EtcdUser != "" && p.EtcdPassword != "" {
+				c.Auth.Applications[p.EtcdUser] = p.EtcdPassword
+			}
+		}
+	}
 	return nil
 }

@@ -169,6 +169,12 @@ type Member struct {
 	Clients []harness.TLSFiles
 	// OperatorKeys has the keys of Clients that cluster.yaml names. Every user may read them.
 	OperatorKeys []string
+	// ApplicationKeys has those of OperatorKeys that an application uses on any host.
+	ApplicationKeys []string
+	// OperatorTLS is the certificate with which the starter runbooks and their backup job connect on this member.
+	OperatorTLS harness.TLSFiles
+	// Certificates are those of the applications and jobs on this host. Every user may read their keys.
+	Certificates []Certificate
 	// Birth lists the settings ("name=value") to override for the cluster's first start. Files copied from a running cluster
 	// often cannot bootstrap a new one, because they tell etcd to join an existing cluster.
 	Birth []string

@@ -60,7 +60,7 @@ func ReadDirectory(name string) (*Directory, error) {
 	if d.Auth == NoAuth {
 		d.Auth = ""
 	} else if d.HasPasswords {
-		d.Auth = cmp.Or(d.Auth, byPassword)
+		d.Auth = cmp.Or(d.Auth, PasswordAuth)
 	}
 	for _, client := range given.Clients {
 		d.ClientCerts = append(d.ClientCerts, client.Cert)
@@ -80,6 +80,15 @@ func ReadDirectory(name string) (*Directory, error) {
 	for _, n := range nodes {
 		d.Hosts = append(d.Hosts, n.asDirectoryHost(given, d.Job))
 	}
+	var members, others []*Member
+	for i, h := range d.Hosts {
+		if h.HasEtcd {
+			members = append(members, &d.Hosts[i].Member)
+		} else {
+			others = append(others, &d.Hosts[i].Member)
+		}
+	}
+	assignCertificates(members, others, given)
 	return d, nil
 }
 
@@ -90,7 +99,9 @@ func (n *node) asDirectoryHost(given settings, job *BackupJob) DirectoryHost {
 		unread := *n
 		h.HasEtcd = n.read(given) == nil || !unread.etcdSource(given).isAbsent(&unread)
 	}
+	n.chooseServices(given)
 	h.Member = n.Member
+	h.Member.Files = slices.Collect(maps.Values(h.Files))
 
 	if job != nil {
 		f, hasFile := n.fileOf(job)

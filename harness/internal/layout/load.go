@@ -162,14 +162,10 @@ func (c *Cluster) read(files []File) (_ *Cluster, err error) {
 		c.EtcdVersion = cmp.Or(c.EtcdVersion, n.imageVersion())
 		c.Notes = append(c.Notes, n.notes...)
 	}
-	if first := c.Members[0]; len(first.Clients) > 0 {
-		c.Operator = first.Clients[0]
-	} else if first.TLS.Cert != "" {
-		c.Operator = harness.TLSFiles{CA: first.TLS.CA, ClientCert: first.TLS.Cert, ClientKey: first.TLS.Key}
-	}
 	for _, n := range others {
 		c.addOther(n, given)
 	}
+	c.readClients(given)
 	obstacles.Add(c.readAuth(given, nodes[0]), c.readS3(given), c.readBackupJob(given, slices.Concat(nodes, others), files), c.readApplications(given))
 	obstacles.Add(c.readEndpoint(given))
 	for _, n := range slices.Concat(nodes, others) {

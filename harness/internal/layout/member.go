@@ -202,22 +202,8 @@ func (n *node) readCertificates(given settings) error {
 			n.addClient(n.TLS, "", pki+name+".crt", pki+name+".key")
 		}
 	}
+	if c := given.operatorOn(n.Member); !n.IsEtcdKey(c.ClientKey) || c.CA != n.TLS.CA {
+		n.addClient(n.TLS, c.CA, c.ClientCert, c.ClientKey)
+	}
 	return nil
-}
-
-// addGivenClients adds the certificates that cluster.yaml names.
-func (n *node) addGivenClients(given settings, server harness.TLSFiles) {
-	named := strings.NewReplacer("%H", n.Hostname).Replace
-	for _, c := range given.Clients {
-		n.addClient(server, named(c.CA), named(c.Cert), named(c.Key))
-		n.OperatorKeys = append(n.OperatorKeys, named(c.Key))
-	}
-}
-
-// addClient adds the certificate of a client, if the server has TLS.
-func (n *node) addClient(server harness.TLSFiles, ca, cert, key string) {
-	client := harness.TLSFiles{CA: cmp.Or(ca, server.CA), ClientCert: cert, ClientKey: key}
-	if server.Cert != "" && path.IsAbs(cert) && path.IsAbs(key) && !slices.Contains(n.Clients, client) {
-		n.Clients = append(n.Clients, client)
-	}
 }

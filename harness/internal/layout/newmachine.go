@@ -52,6 +52,7 @@ func (c *Cluster) newMachineFor(lost Member) (Member, error) {
 	m.Idle = lost.Idle
 	m.Job = renamed.applyToJob(lost.Job)
 	m.Components = lost.Components
+	m.Certificates = lost.Certificates
 	if m.Container != nil {
 		m.Container.EmptyReplacement = lost.Container.EmptyReplacement
 	}

@@ -24,8 +24,11 @@ func TestReferenceDescribesEveryKey(t *testing.T) {
 		}
 	}
 
-	const nodeSystem = "hosts.NAME.system" // it has the keys of system, so one row is enough
-	want := slices.DeleteFunc(keysBelow("", reflect.TypeFor[settings]()), func(key string) bool { return strings.HasPrefix(key, nodeSystem+".") })
+	const nodeSystem = "hosts.NAME.system"                 // it has the keys of system, so one row is enough
+	const nodeOperator = "hosts.NAME.operator-certificate" // the text above operator-certificate describes it
+	want := slices.DeleteFunc(keysBelow("", reflect.TypeFor[settings]()), func(key string) bool {
+		return strings.HasPrefix(key, nodeSystem+".") || strings.HasPrefix(key, nodeOperator+".")
+	})
 	g.Expect(described).To(ConsistOf(append(want, nodeSystem)), "the keys in testdata/keys.yaml")
 }
 

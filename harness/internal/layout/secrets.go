@@ -10,7 +10,7 @@ import (
 )
 
 // authExample matches the authentication method in cluster.yaml, and the dummy password that `cluster new` writes.
-var authExample = lazyregexp.New(`(?m)^(# )?(auth: (none|password|certificate)|passwords: \{root: made-up\})$`)
+var authExample = lazyregexp.New(`(?m)^(# )?(auth: (none|password|certificate|unknown)|passwords: \{root: made-up\})$`)
 
 // SuspectLines returns the lines of cluster.yaml and of the machines' text files that may contain a secret, as "FILE:LINE".
 func (c *Cluster) SuspectLines() (places []string) {

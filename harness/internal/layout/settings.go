@@ -40,7 +40,8 @@ type settings struct {
 	Units                  []string
 	Auth                   string
 	Passwords              map[string]string
-	Clients                []struct{ CA, Cert, Key string } `yaml:"client-certificates"`
+	Clients                []ClientFiles `yaml:"client-certificates"`
+	Operator               ClientFiles   `yaml:"operator-certificate"`
 	Hosts                  map[string]struct {
 		Address     string
 		Aliases     []string
@@ -50,6 +51,9 @@ type settings struct {
 		DockerStart string `yaml:"docker-start"`
 		Units       []string
 		System      System
+
+		Operator     ClientFiles `yaml:"operator-certificate"`
+		Certificates []Certificate
 	}
 	Job    *BackupJob `yaml:"backup-job"`
 	Images map[string]string
@@ -125,7 +129,7 @@ func isBackupFile(text string) bool {
 }
 
 func isAuth(text string) bool {
-	return slices.Contains([]string{"", NoAuth, byPassword, byCertificate}, text)
+	return slices.Contains([]string{"", NoAuth, PasswordAuth, CertificateAuth, UnknownAuth}, text)
 }
 
 func isService(name string) bool { return unitName.MatchString(name) && !notService.MatchString(name) }
@@ -232,18 +236,30 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 	check("ssh-port", isPort, "a port", s.SSHPort)
 	check("database-size", isDatabaseSize, "a size, such as 600MiB or 1.5GiB", s.DatabaseSize)
 	check("etcd-version", version.MatchString, "a version, such as 3.6.5", s.EtcdVersion)
-	check("auth", isAuth, "an authentication method: use "+NoAuth+", "+byPassword+" or "+byCertificate, s.Auth)
+	check("auth", isAuth, "an authentication method: use "+NoAuth+", "+PasswordAuth+" or "+CertificateAuth, s.Auth)
 	check("replacement", isReplacement, "a kind of replacement: use prepared, booted, empty, new or none", s.Replacement)
 	check("units", isService, "the name of a service", s.Units...)
 	for user := range s.Passwords {
 		check("passwords", func(string) bool { return user != "" && s.Passwords[user] != "" }, "a user with a password", user)
 	}
-	for _, client := range s.Clients {
-		check("client-certificates", filePath.MatchString, "the absolute path of a certificate or a key", client.Cert, client.Key, cmp.Or(client.CA, client.Cert))
+	checkFiles := func(key string, files ...ClientFiles) {
+		for _, f := range files {
+			check(key, filePath.MatchString, "the absolute path of a certificate or a key", f.Cert, f.Key, cmp.Or(f.CA, f.Cert))
+		}
+	}
+	checkFiles("client-certificates", s.Clients...)
+	if s.Operator != (ClientFiles{}) {
+		checkFiles("operator-certificate", s.Operator)
 	}
 	s.System.validate(check)
 	for _, host := range s.Hosts {
 		host.System.validate(check)
+		if host.Operator != (ClientFiles{}) {
+			checkFiles("operator-certificate", host.Operator)
+		}
+		for _, c := range host.Certificates {
+			checkFiles("certificates", ClientFiles{c.CA, c.Cert, c.Key})
+		}
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
 		if host.SSHHost != "" && !IsAddress(host.SSHHost) {
 			check("ssh-host", hostName.MatchString, "a host name or an IPv4 address", host.SSHHost)

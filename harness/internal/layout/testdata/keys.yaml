@@ -39,7 +39,7 @@
       meaning: the path of the newest backup, on the workstation and on the nodes, or `s3://BUCKET/KEY`. It has no effect with `backup-job`.
       default: "`/var/backups/etcd/latest.db`"
     - key: auth
-      meaning: enables etcd's authentication, by `password` or `certificate`. With `certificate`, each client's certificate names a user too. `none` states that your etcd has no authentication, and overrides `passwords`.
+      meaning: "[how your runbook logs in](cluster-directory.md#authentication): by `password` or `certificate`. `unknown` works as `password`. `none` states that your etcd has no authentication, and overrides `passwords`."
     - key: passwords
       meaning: "the etcd users of your runbook, with dummy passwords: `{root: made-up}`. They get the role root."
 
@@ -54,6 +54,36 @@
       meaning: the client's certificate
     - key: client-certificates.key
       meaning: the client's private key
+
+- title: The operator's certificate
+  text: |-
+    The starter runbooks and their backup job use this certificate on etcd's servers. The import writes the one that it saw working.
+    `hosts.NAME.operator-certificate` has the same keys, for one member.
+  rows:
+    - key: operator-certificate.ca
+      meaning: the CA's certificate
+      default: etcd's `trusted-ca-file`
+    - key: operator-certificate.cert
+      meaning: the certificate; `%H` is the member's host name
+      default: "[chosen from the files](cluster-directory.md#client-certificates)"
+    - key: operator-certificate.key
+      meaning: its private key
+
+- title: The certificates of applications
+  text: |-
+    `hosts.NAME.certificates` lists the [certificates of the applications and jobs](cluster-directory.md#client-certificates) on one node.
+  rows:
+    - key: hosts.NAME.certificates.ca
+      meaning: the CA's certificate; optional
+    - key: hosts.NAME.certificates.cert
+      meaning: the certificate
+    - key: hosts.NAME.certificates.key
+      meaning: its private key
+    - key: hosts.NAME.certificates.common-name
+      meaning: the common name of the real certificate
+    - key: hosts.NAME.certificates.refused
+      meaning: "`true` if your etcd refuses the certificate in the TLS handshake. The drill's etcd then does so too."
+      default: "`false`"
 
 - title: Individual nodes
   text: NAME is a host name. A node that is listed here needs no directory.

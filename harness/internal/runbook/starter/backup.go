@@ -81,7 +81,7 @@ func (s *site) backupFactsOf(m member) string {
 	for _, f := range m.sources() {
 		settings = append(settings, words.ScriptWord(pathOnNode(f)))
 	}
-	for _, c := range m.Clients {
+	for _, c := range m.ToolClients() {
 		clients = append(clients, words.ScriptWord(c.CA), words.ScriptWord(c.ClientCert), words.ScriptWord(c.ClientKey))
 	}
 	slices.Sort(clients)

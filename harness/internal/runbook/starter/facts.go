@@ -18,7 +18,6 @@ type fact struct {
 // facts returns the facts in the order of their declaration.
 func (s *site) facts() []fact {
 	const always = true
-	auth := s.cluster.Auth
 	yes := func(member) string { return "yes" }
 	createsContainer := s.InDocker && !s.HasUnit && !s.HasCompose
 
@@ -31,12 +30,12 @@ func (s *site) facts() []fact {
 		{"client_url", always, func(m member) string { return m.ClientURL }},
 		{"client_port", s.IsUnpublished, func(m member) string { return strconv.Itoa(m.Container.Unpublished) }},
 
-		{"ca_file", s.HasTLS, func(m member) string { return m.client(auth).CA }},
-		{"cert_file", s.HasTLS, func(m member) string { return m.client(auth).ClientCert }},
-		{"key_file", s.HasTLS, func(m member) string { return m.client(auth).ClientKey }},
+		{"ca_file", s.HasTLS, func(m member) string { return m.OperatorTLS.CA }},
+		{"cert_file", s.HasTLS, func(m member) string { return m.OperatorTLS.ClientCert }},
+		{"key_file", s.HasTLS, func(m member) string { return m.OperatorTLS.ClientKey }},
 		{"peer_cert_file", s.HasPeerTLS, func(m member) string { return m.TLS.PeerCert }},
 		{"peer_key_file", s.HasPeerTLS, func(m member) string { return m.TLS.PeerKey }},
-		{"tls_files", always, func(m member) string { return strings.Join(m.tlsFiles(auth), ":") }},
+		{"tls_files", always, func(m member) string { return strings.Join(m.tlsFiles(), ":") }},
 
 		{"data_dir", always, func(m member) string { return m.DataDir }},
 		{"wal_dir", always, member.walDir},

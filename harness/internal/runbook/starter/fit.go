@@ -70,7 +70,7 @@ func (s *site) checkMember(m member) error {
 		return errors.New("the member has several peer URLs")
 	case m.setting("listen-client-http-urls") != "":
 		return errors.New("listen-client-http-urls moves etcd's health check away from its client URL")
-	case s.HasTLS && m.client(s.cluster.Auth).CA == "":
+	case s.HasTLS && m.OperatorTLS.CA == "":
 		return errors.New("no file specifies the CA of etcd's certificate: add the CA to client-certificates in cluster.yaml")
 	case s.anyMember(func(other member) bool { return other.Host != m.Host && other.ClientURL == m.ClientURL }) && !localURL.MatchString(m.ClientURL):
 		return fmt.Errorf("the client URL %s may point to another member", m.ClientURL)

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
@@ -67,10 +66,10 @@ func (m member) hasStartScript() bool {
 }
 
 // tlsFiles returns the certificates and keys that etcd and the script read, unless their paths contain a colon.
-func (m member) tlsFiles(auth *layout.Auth) []string {
+func (m member) tlsFiles() []string {
 	var files []string
 	if m.setup().HasTLS {
-		client := m.client(auth)
+		client := m.OperatorTLS
 		files = append(files, m.TLS.CA, m.TLS.Cert, m.TLS.Key, client.CA, client.ClientCert, client.ClientKey)
 	}
 	if strings.HasPrefix(m.PeerURL, "https:") {
@@ -150,27 +149,6 @@ func (m member) toolPath(tool string) string {
 // hasShortPath reports whether sudo's PATH lacks /usr/local/bin, as on Red Hat's systems.
 func (m member) hasShortPath() bool {
 	return m.System.SudoPath != "" && !slices.Contains(strings.Split(m.System.SudoPath, ":"), layout.ToolDir)
-}
-
-// client returns a certificate on the node with which a client can connect.
-func (m member) client(auth *layout.Auth) harness.TLSFiles {
-	// m.Clients starts with the certificates from cluster.yaml. They may exist only on a workstation, so prefer them only if
-	// etcd authenticates by certificate, because they are the most likely to identify an administrator.
-	namesUser := auth != nil && auth.ByCertificate
-	for _, c := range m.Clients {
-		if namesUser || !slices.Contains(m.OperatorKeys, c.ClientKey) {
-			return c
-		}
-	}
-	if len(m.Clients) > 0 {
-		return m.Clients[0]
-	}
-
-	// Prefer the peer certificate: unlike a server certificate, it must also be valid for client authentication.
-	if m.TLS.PeerCert != "" && m.setting("peer-trusted-ca-file") == m.TLS.CA {
-		return harness.TLSFiles{CA: m.TLS.CA, ClientCert: m.TLS.PeerCert, ClientKey: m.TLS.PeerKey}
-	}
-	return harness.TLSFiles{CA: m.TLS.CA, ClientCert: m.TLS.Cert, ClientKey: m.TLS.Key}
 }
 
 // dependents returns the units that systemd stops with etcd's, and does not start again (systemd.unit(5), "Requires=").

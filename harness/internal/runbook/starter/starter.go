@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -92,8 +91,8 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		r.AcceptHazards = append(r.AcceptHazards, "objects-kept")
 	}
 	if s.NeedsPassword {
-		user := slices.Min(slices.Collect(maps.Keys(c.Auth.Passwords)))
-		r.Env = []string{"ETCDCTL_USER=" + user + ":" + c.Auth.Passwords[user]}
+		user, password := c.Auth.Operator()
+		r.Env = []string{"ETCDCTL_USER=" + user + ":" + password}
 	}
 
 	all, err := readSources(templates)

@@ -16,12 +16,17 @@ func (p *Provider) chooseAdmins() {
 	admins := map[string]string{}
 	first := p.layout.Members[0]
 	if p.layout.Auth.ByCertificate {
-		admins[commonName(first, realhost.Workstation)] = ""
+		admins[first.CommonName(realhost.Workstation)] = ""
 		for _, m := range p.layout.Hosts() {
-			admins[commonName(first, m.Hostname)] = ""
+			admins[first.CommonName(m.Hostname)] = ""
+			for _, c := range m.Certificates {
+				admins[c.CommonName] = ""
+			}
 		}
+		delete(admins, "")
 	}
 	admins[site.Root] = rand.Text() // so that a wrong password gets etcd's usual answer
+	maps.Copy(admins, p.layout.Auth.Applications)
 	maps.Copy(admins, p.layout.Auth.Passwords)
 	admins[site.OwnUser] = rand.Text()
 	p.site.Cluster.Admins = admins
@@ -52,4 +57,21 @@ func (p *Provider) loginFlag() string {
 		return ""
 	}
 	return " --user=" + site.OwnUser + ":" + p.site.Cluster.Admins[site.OwnUser]
+}
+
+// recordAssumedLogins records what the drill has chosen about logins that were not observed on the nodes.
+func (p *Provider) recordAssumedLogins() {
+	if p.layout.Auth == nil {
+		return
+	}
+	if p.layout.Auth.IsAssumed {
+		p.site.Recorder.AddAssumption("a login by password (auth is %s in cluster.yaml)", layout.UnknownAuth)
+	}
+	for _, m := range p.layout.Hosts() {
+		for _, c := range m.Certificates {
+			if c.IsAssumed && c.Cert != "" && c.CommonName == "" && p.site.Certificates.TLS != nil {
+				p.site.Recorder.AddAssumption("no common name in %s", c.Cert)
+			}
+		}
+	}
 }

@@ -34,7 +34,7 @@ func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error
 	if !strings.HasPrefix(first.ClientURL, "https:") {
 		return nil
 	}
-	ours, err := p.pairFor(first, "firedrill")
+	ours, err := pairFor(first, c.Authority, first.CommonName("firedrill"), "firedrill")
 	if err != nil {
 		return err
 	}
@@ -50,24 +50,47 @@ func (p *Provider) CreateAuthority(_ context.Context, drillID string) (err error
 	return nil
 }
 
-// pairFor issues a certificate for these names that a member accepts from a peer and from a client.
-func (p *Provider) pairFor(m layout.Member, names ...string) (pki.Pair, error) {
+// pairFor issues a certificate for these names, and for those that a member demands of peers and clients.
+func pairFor(m layout.Member, by *pki.Authority, commonName string, names ...string) (pki.Pair, error) {
 	config := etcdconfig.Of(m.Flags)
 	first := func(flag string) string { return cmp.Or(config.List(flag)...) }
 	all := append(slices.Clone(names), "localhost", "127.0.0.1", "::1", first("peer-cert-allowed-hostname"), first("client-cert-allowed-hostname"))
-	return p.site.Certificates.Authority.IssueAs(commonName(m, names[0]), time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
+	return by.IssueAs(commonName, time.Now(), slices.DeleteFunc(all, func(name string) bool { return name == "" })...)
 }
 
-// commonName returns the common name of a machine's certificate: the one that a member demands of peers, or else its name.
-func commonName(m layout.Member, machine string) string {
-	return cmp.Or(append(etcdconfig.Of(m.Flags).List("peer-cert-allowed-cn"), machine)...)
+// issueLike issues a certificate that etcd treats as it treats the user's.
+func (p *Provider) issueLike(like layout.Certificate, h harness.Host, m layout.Member, names []string) (pair pki.Pair, err error) {
+	by := p.site.Certificates.Authority
+	if like.Refused {
+		if by, err = pki.New("a CA that etcd does not trust", time.Now()); err != nil {
+			return pair, err
+		}
+	}
+	if pair, err = pairFor(m, by, like.CommonName, names...); err != nil {
+		return pair, err
+	}
+	issued, err := certfile.Parse(pair.CertPEM())
+	if err != nil {
+		return pair, err
+	}
+	p.site.Certificates.Issued.Store(issued.Leaf.SerialNumber.String(), h.Name())
+	return pair, nil
+}
+
+// withApplications returns places, and the paths of the certificates of a host's applications.
+func withApplications(m layout.Member, places ...harness.TLSFiles) []harness.TLSFiles {
+	places = slices.Concat(m.Clients, places)
+	for _, c := range m.Certificates {
+		places = append(places, c.Files())
+	}
+	return places
 }
 
 // Certify installs certificates at every path that the host's etcd and the runbooks expect. On a replacement host it also
 // starts the services.
 func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
-	places := append(slices.Clone(m.Clients), m.TLS, p.layout.Operator)
+	places := withApplications(m, m.TLS, p.layout.Operator)
 	for _, side := range []string{"", "peer-"} {
 		of := func(flag string) string { return etcdconfig.Of(m.Flags).Get(side + flag) }
 		places = append(places, harness.TLSFiles{
@@ -102,7 +125,7 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 func (p *Provider) issueToOther(ctx context.Context, h harness.Host) error {
 	m := p.layoutOf(h.Name())
 	isPrivate := func(key string) bool { return !slices.Contains(m.OperatorKeys, key) }
-	paths, err := p.placePair(ctx, h, p.layout.Members[0], namesOf(m, h), append(slices.Clone(m.Clients), p.layout.Operator), isPrivate)
+	paths, err := p.placePair(ctx, h, p.layout.Members[0], namesOf(m, h), withApplications(m, p.layout.Operator), isPrivate)
 	if err != nil {
 		return err
 	}
@@ -116,19 +139,20 @@ func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error
 }
 
 // placePair issues a certificate and writes it, its key and the CA certificate to the paths in places, which it returns. One
-// file may hold several of them. Key files for which private returns true are readable only by their owner. The CA key is
-// written next to the CA certificate, so that a runbook can issue certificates. It must remain owned by root, so its path is
-// not returned.
+// file may hold several of them. An application of the host gets its own certificate. Other key files for which private returns
+// true are readable only by their owner. The CA key is written next to the CA certificate, so that a runbook can issue
+// certificates. It must remain owned by root, so its path is not returned.
 func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Member, names []string, places []harness.TLSFiles, private func(key string) bool) ([]string, error) {
-	pair, err := p.pairFor(m, names...)
+	ofHost, err := p.issueLike(layout.Certificate{CommonName: m.CommonName(names[0])}, h, m, names)
 	if err != nil {
 		return nil, err
 	}
-	issued, err := certfile.Parse(pair.CertPEM())
-	if err != nil {
-		return nil, err
+	ofApplications := map[string]pki.Pair{} // by the path of the key
+	for _, c := range p.layoutOf(h.Name()).Certificates {
+		if ofApplications[c.Key], err = p.issueLike(c, h, m, names); err != nil {
+			return nil, err
+		}
 	}
-	p.site.Certificates.Issued.Store(issued.Leaf.SerialNumber.String(), h.Name())
 
 	authority := p.site.Certificates.Authority
 	files := map[string][]byte{}
@@ -140,8 +164,14 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 		}
 	}
 	for _, at := range places {
-		add(pair.CertPEM(), at.Cert, at.PeerCert, at.ClientCert)
-		add(pair.KeyPEM(), at.Key, at.PeerKey, at.ClientKey)
+		for _, to := range []struct{ cert, key string }{{at.Cert, at.Key}, {at.PeerCert, at.PeerKey}, {at.ClientCert, at.ClientKey}} {
+			pair, found := ofApplications[to.key]
+			if !found {
+				pair = ofHost
+			}
+			add(pair.CertPEM(), to.cert)
+			add(pair.KeyPEM(), to.key)
+		}
 	}
 	for _, at := range places { // last, because a chain begins with the host's own certificate
 		add(authority.CertPEM(), at.CA)
@@ -154,7 +184,7 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	}
 	for path, content := range files {
 		mode := fs.FileMode(0o644)
-		if bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) {
+		if _, isReadable := ofApplications[path]; bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) && !isReadable {
 			mode = 0o600
 		}
 		if err := h.Upload(ctx, path, mode, bytes.NewReader(content)); err != nil {

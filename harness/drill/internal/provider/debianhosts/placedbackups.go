@@ -179,7 +179,7 @@ func (b *placedBackups) TryBackup(ctx context.Context, hosts []harness.Host, ser
 	_, endpoint := p.site.Hosts.URLs(serving)
 	refused := cmp.Or(crew.Map(hosts, func(h harness.Host) *harness.Backup {
 		m := p.layoutOf(h.Name())
-		for _, c := range m.Clients {
+		for _, c := range m.ToolClients() {
 			switch out, err := h.Run(ctx, fmt.Sprintf("etcdctl --dial-timeout=5s --endpoints=%s --cacert=%s --cert=%s --key=%s%s get health",
 				words.Quote(endpoint), words.Quote(cmp.Or(c.CA, ownTLS.CA)), words.Quote(c.ClientCert), words.Quote(c.ClientKey), p.loginFlag())); {
 			case err != nil:

@@ -44,6 +44,7 @@ func (p *Provider) StartServices(ctx context.Context, h harness.Host) error {
 // BeforeStrike replaces the services that did not keep running with stubs, so that all services are running before the fault.
 func (p *Provider) BeforeStrike(ctx context.Context) error {
 	p.recordMissingAuth()
+	p.recordAssumedLogins()
 	if err := p.recordDockerVersion(ctx); err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -65,8 +64,8 @@ func starterSettings(c *layout.Cluster, key *age.X25519Recipient) string {
 		lines = append(lines, "s3_endpoint="+words.Quote(c.S3.Endpoints[0]))
 	}
 	if c.Auth != nil && !c.Auth.ByCertificate && len(c.Auth.Passwords) > 0 {
-		user := slices.Min(slices.Collect(maps.Keys(c.Auth.Passwords)))
-		lines = append(lines, "export ETCDCTL_USER="+words.Quote(user+":"+c.Auth.Passwords[user]))
+		user, password := c.Auth.Operator()
+		lines = append(lines, "export ETCDCTL_USER="+words.Quote(user+":"+password))
 	}
 	return strings.Join(lines, "\n") + "\n"
 }
