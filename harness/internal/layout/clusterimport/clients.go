@@ -7,14 +7,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
-
-// client is an entry of client-certificates in cluster.yaml.
-type client struct {
-	CA        string `yaml:"ca,omitempty"`
-	Cert, Key string
-}
 
 var (
 	keyName   = lazyregexp.New(`^(.*)(-key\.pem|\.key)$`)
@@ -23,28 +18,44 @@ var (
 
 // clients returns the additional client certificates in etcd's certificate directory whose keys the ssh user can read on every
 // member. Other keys are omitted, because a drill makes the keys listed in cluster.yaml readable by every user.
-func clients(members []*node) (all []client) {
+func clients(members []*node) (all []layout.ClientFiles) {
 	first := members[0]
-	hostname := lazyregexp.New(`\b` + regexp.QuoteMeta(first.hostname) + `\b`)
 	isFurther := func(pattern string) bool {
 		return !slices.ContainsFunc(members, func(n *node) bool {
 			name := strings.ReplaceAll(pattern, "%H", n.hostname)
-			return !slices.Contains(n.readable, name) || slices.ContainsFunc(members, func(other *node) bool { return other.names(name) })
+			return !slices.Contains(n.readable, name) || slices.ContainsFunc(members, func(other *node) bool { return other.names(name) || other.isPatronis(name) })
 		})
 	}
 	for _, name := range slices.Sorted(slices.Values(first.readable)) {
-		if !isPath(name) || !keyName.MatchString(name) || authority.MatchString(path.Base(name)) {
-			continue
-		}
-		key := path.Join(path.Dir(name), hostname.ReplaceAllString(path.Base(name), "%H"))
-		for _, extension := range []string{".pem", ".crt"} {
-			if cert := keyName.ReplaceAllString(key, "${1}"+extension); isFurther(key) && isFurther(cert) {
-				all = append(all, client{first.member.TLS.CA, cert, key})
-				break
-			}
+		key := first.pattern(name)
+		if cert := certificateOf(key, isFurther); isPath(name) && cert != "" && isFurther(key) {
+			all = append(all, layout.ClientFiles{CA: first.member.TLS.CA, Cert: cert, Key: key})
 		}
 	}
 	return all
+}
+
+// certificateOf returns the certificate that belongs to a key by its name, or "". A CA has none.
+func certificateOf(key string, exists func(name string) bool) string {
+	if !keyName.MatchString(key) || authority.MatchString(path.Base(key)) {
+		return ""
+	}
+	for _, extension := range []string{".pem", ".crt"} {
+		if cert := keyName.ReplaceAllString(key, "${1}"+extension); exists(cert) {
+			return cert
+		}
+	}
+	return ""
+}
+
+// pattern returns a path with %H for the host name in the file's name.
+func (n *node) pattern(name string) string {
+	hostname := lazyregexp.New(`\b` + regexp.QuoteMeta(n.hostname) + `\b`)
+	return path.Join(path.Dir(name), hostname.ReplaceAllString(path.Base(name), "%H"))
+}
+
+func (n *node) isPatronis(cert string) bool {
+	return slices.ContainsFunc(n.patroniLogins, func(p layout.PatroniNode) bool { return p.TLS.ClientCert == cert })
 }
 
 // names reports whether the node's configuration already refers to a certificate or key file, in which case a drill issues it

@@ -16,8 +16,11 @@ type command struct {
 }
 
 const (
-	curl    = "curl -q -sS -g -m 5 --noproxy '*'"
-	curlTLS = " --cacert <CA> --cert <CERT> --key <KEY>"
+	curl       = "curl -q -sS -g -m 5 --noproxy '*'"
+	tlsOptions = " --cacert <CA> --cert <CERT> --key <KEY>"
+	// etcdctl gets no variable of the node, and its login from the standard input, where ps does not show it.
+	etcdctl      = `env -i /bin/sh -c 'IFS= read -r ETCDCTL_USER; export ETCDCTL_USER; exec "$@"' sh <ETCDCTL>`
+	peersPurpose = "the names of all members, from the peer port, if the client port refuses"
 	// countKey is a request for etcd's gateway. It is serializable, so the member answers it alone.
 	countKey = ` -d '{"key":"Lw==","count_only":true,"serializable":true}'`
 )
@@ -62,26 +65,43 @@ var (
 	showRestart     = command{"docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' -- <ID>", "whether Docker starts etcd's container at boot", true}
 	showContainer   = command{"docker inspect -- <ID>", "the container's settings, if no unit or Compose file has them", true}
 
-	askVersion    = command{line: curl + " <URL>/version", purpose: "the version of the running etcd"}
-	askAuth       = command{line: curl + countKey + " <URL>/v3/kv/range", purpose: "whether etcd requires a login to count the key /"}
-	askMembers    = command{line: curl + " -d '{}' <URL>/v3/cluster/member/list", purpose: "the names of all members"}
-	askMembersTLS = command{curl + curlTLS + " -d '{}' <URL>/v3/cluster/member/list", askMembers.purpose + ", with TLS", true}
-	askPeers      = command{line: curl + " <URL>/members", purpose: "the names of all members, from the peer port, if the client port refuses"}
-	askPeersTLS   = command{curl + curlTLS + " <URL>/members", askPeers.purpose + ", with TLS", true}
-	askVersionTLS = command{curl + curlTLS + " <URL>/version", askVersion.purpose + ", with TLS", true}
-	askAuthTLS    = command{curl + curlTLS + countKey + " <URL>/v3/kv/range", askAuth.purpose + ", with TLS", true}
+	showCertificate = command{"sed -n '/^-----BEGIN CERTIFICATE-----/,/^-----/p' <PATH>", "the common name in an application's certificate", true}
+
+	askVersion = byCurl(" <URL>/version", "the version of the running etcd, and whether a certificate works")
+	askAuth    = byCurl(countKey+" <URL>/v3/kv/range", "whether etcd requires a login to count the key /")
+	askMembers = byCurl(" -d '{}' <URL>/v3/cluster/member/list", "the names of all members")
+	// The peer port offers HTTP/2, but serves only gRPC with it.
+	askPeers = request{
+		byCurl(" <URL>/members", peersPurpose).plain,
+		byCurl(" --http1.1 <URL>/members", peersPurpose).withTLS,
+	}
+	authenticate   = byCurl(" -d @- <URL>/v3/auth/authenticate", "whether Patroni's login works; its password is the standard input")
+	showAuthStatus = byEtcdctl("auth status", "whether etcd requires a login, if curl cannot tell")
+	listRoles      = byEtcdctl("role list", "whether a certificate or your $ETCDCTL_USER has the role root; that variable is the standard input")
 
 	commands = []command{
-		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, askVersion, askAuth, askMembers, showVersion,
-		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState, askPeers,
-		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, askVersionTLS, askAuthTLS, askMembersTLS,
-		askPeersTLS, showLabels, showRestart, showContainer, showModified, countOverrides,
+		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, showVersion,
+		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState,
+		askVersion.plain, askAuth.plain, askMembers.plain, askPeers.plain, authenticate.plain, showAuthStatus.plain, listRoles.plain,
+		askVersion.withTLS, askAuth.withTLS, askMembers.withTLS, askPeers.withTLS, authenticate.withTLS, showAuthStatus.withTLS, listRoles.withTLS,
+		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, showCertificate,
+		showLabels, showRestart, showContainer, showModified, countOverrides,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.
 	keyCues     = strings.Join(append(userdir.KeyCues(), "EncryptionConfig"), "|")
 	placeholder = lazyregexp.New(`<[A-Z]+>`)
 )
+
+func byCurl(arguments, purpose string) request { return newRequest(curl, arguments, purpose) }
+
+func byEtcdctl(subcommand, purpose string) request {
+	return newRequest(etcdctl, " --endpoints <URL> "+subcommand, purpose)
+}
+
+func newRequest(program, arguments, purpose string) request {
+	return request{command{program + arguments, purpose, false}, command{program + tlsOptions + arguments, purpose + ", with TLS", true}}
+}
 
 // with returns the line with a value for each placeholder.
 func (c command) with(values ...string) string {

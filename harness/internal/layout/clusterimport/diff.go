@@ -140,6 +140,7 @@ func (c *comparison) checkOptions() (err error) {
 			"name every node: firedrill cluster diff --cluster %s [USER@]HOST...", words.Quote(o.Dir))
 	}
 	c.reading, err = Options{Hosts: o.Hosts, SSHArgs: o.SSHArgs, Add: c.base.Add, Verbose: o.Verbose, Progress: o.Progress}.checked()
+	c.reading.auth = c.dir.Auth
 	return err
 }
 
@@ -169,6 +170,7 @@ func (c *comparison) compare() {
 		host.compareRole()
 		host.compareMember()
 		host.compareFacts()
+		host.compareLogins()
 		host.compareFiles()
 		host.compareJobs()
 	}

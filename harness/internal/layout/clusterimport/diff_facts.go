@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -20,6 +21,7 @@ func (h hostComparison) compareFacts() {
 	}
 
 	stated := statedFacts(h.all.dir, h.copied)
+	stated[certificatesKey] = certificateItems(h.drilledCertificates())
 	for _, f := range comparedFacts {
 		switch {
 		case f.ofMember && !h.isMember():
@@ -61,6 +63,11 @@ func (h hostComparison) compareFact(f fact, stated []string) decision {
 	isUnedited := slices.Equal(before, stated) || (f.isGlobal && c.wasOnAnyHost(f, stated))
 	o := originOf(isUnedited, slices.Equal(before, now.items))
 	switch {
+	case f.key == authKey && c.dir.Auth == layout.UnknownAuth && now.items != nil: // a login has shown the method
+		if !c.nodesAgree(f, now) {
+			return keepDirectory
+		}
+		o = neverStated
 	case isRecorded && o == byUnknown: // the nodes have differed from each other since the baseline
 		if !c.nodesAgree(f, now) {
 			c.note(finding)
@@ -95,6 +102,9 @@ const maxListedItems = 5
 // reportUnobserved reports a fact that the node has not revealed. That is a failure if it has done so before.
 func (h hostComparison) reportUnobserved(f fact, wasObserved bool) {
 	finding := h.finding("could not determine %s", f.noun)
+	if why := map[string]error{authKey: h.node.authError, versionKey: h.node.versionError}[f.key]; why != nil {
+		finding.Text += ": " + why.Error()
+	}
 	switch {
 	case f.isOptional:
 	case f.key == authKey && !h.base.exists(): // the import asks the user for this key if etcd's gateway is off

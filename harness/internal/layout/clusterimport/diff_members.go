@@ -97,7 +97,8 @@ func (c *comparison) chooseMembers(peers []peer) {
 
 	for _, n := range c.members {
 		if len(n.peers) == 0 {
-			c.unread(Finding{Host: n.hostname, Text: "etcd did not list its members", Advice: "check that every member runs etcd, and has curl"})
+			c.unread(Finding{Host: n.hostname, Text: fmt.Sprintf("etcd did not list its members (%v)", n.peersError),
+				Advice: "check that etcd runs on every member; --verbose shows the requests"})
 		}
 	}
 }

@@ -2,25 +2,19 @@ package clusterimport
 
 import (
 	"cmp"
-	"net/url"
 	"path"
 	"strconv"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
-// readEtcd collects the files of the node's etcd, and detects what cannot be derived from them, such as its version.
+// readEtcd collects the files of the node's etcd, and detects what cannot be derived from them, such as its mount points.
 func (n *node) readEtcd(units map[string]string) {
 	n.member = n.survey.AddEtcd(n.etcd.unit, n.etcd.manifest, n.etcd.dockerStart)
 	if n.member.Container != nil {
 		n.survey.Add("/etc/docker/daemon.json")
 	}
-	n.findVersion()
-	n.findAuth()
-	n.findPeers()
-	n.addListedNames()
 	n.findBoot(units)
 	if n.etcd.unit != "" {
 		properties := n.properties(n.etcd.unit)
@@ -38,31 +32,31 @@ func (n *node) readEtcd(units map[string]string) {
 	}
 }
 
-// askEtcd queries etcd with plain or withTLS, depending on the scheme of its client URL. It returns the response, or "" if
-// etcd does not respond.
-func (n *node) askEtcd(plain, withTLS command) string {
-	u, err := url.Parse(n.member.ClientURL)
-	if err != nil || u.Host == "" {
-		return ""
+// askEtcd finds out what only the running etcd can tell. It must run after the files and the tools are known. auth is the
+// method in an existing directory.
+func (n *node) askEtcd(auth string) {
+	n.findCertificates()
+	if n.hasEtcd() {
+		n.findOperator()
+		n.findVersion()
+		n.findAuth(auth)
+		n.findPeers()
+		n.addListedNames()
 	}
-	if u.Scheme == "http" {
-		return n.shell.ask(plain, "http://"+u.Host)
-	}
-	own := n.member.TLS
-	client := cmp.Or(cmp.Or(n.member.Clients...), harness.TLSFiles{CA: own.CA, ClientCert: own.Cert, ClientKey: own.Key})
-	return n.shell.ask(withTLS, cmp.Or(client.CA, own.Cert), client.ClientCert, client.ClientKey, "https://"+u.Host)
 }
 
 // versionIn matches the version in etcd's answer, in the output of its program, and in the tag of an image.
 var versionIn = lazyregexp.New(`(?:"etcdserver":"|etcd Version: |:v?)(3\.\d+\.\d+)`)
 
 func (n *node) findVersion() {
-	found := versionIn.FindStringSubmatch(n.askEtcd(askVersion, askVersionTLS) + " " + n.member.Image)
+	response, err := n.send(askVersion, n.clientPort(n.operator))
+	found := versionIn.FindStringSubmatch(response + " " + n.member.Image)
 	if found == nil && n.files[n.member.Program].program { // run only a binary: a wrapper script might start the server
 		found = versionIn.FindStringSubmatch(n.shell.ask(showVersion, n.member.Program))
 	}
 	if found == nil {
-		n.note("could not determine the etcd version; set etcd-version in %s", settingsFile)
+		n.versionError = cmp.Or(err, unexpected(response))
+		n.note("could not determine the etcd version; set etcd-version in %s: %v", settingsFile, n.versionError)
 		return
 	}
 	n.version = found[1]

@@ -26,12 +26,14 @@ type fact struct {
 }
 
 const (
-	versionKey   = "etcd-version"
-	authKey      = "auth"
-	usersKey     = "system.users"
-	toolsKey     = "system.tools"
-	utilitiesKey = "system.utilities"
-	clientsKey   = "client-certificates"
+	versionKey      = "etcd-version"
+	authKey         = "auth"
+	usersKey        = "system.users"
+	toolsKey        = "system.tools"
+	utilitiesKey    = "system.utilities"
+	clientsKey      = "client-certificates"
+	operatorKey     = "operator-certificate"
+	certificatesKey = "certificates"
 )
 
 var comparedFacts = []fact{
@@ -41,6 +43,8 @@ var comparedFacts = []fact{
 	{key: "docker-start", noun: "the command that creates etcd's container", ofMember: true, isPrivate: true},
 	{key: authKey, noun: "etcd's authentication", ofMember: true, isGlobal: true, isAlwaysStated: true},
 	{key: clientsKey, noun: "client certificates", ofMember: true, isGlobal: true, isList: true, ofLogin: true},
+	{key: operatorKey, noun: "the operator's working certificate", ofMember: true, ofLogin: true, isOptional: true},
+	{key: certificatesKey, noun: "the certificates of applications and jobs", isList: true, isOptional: true},
 	{key: "ssh-port", noun: "the port of sshd", isGlobal: true, isOptional: true},
 	{key: "address", noun: "the address", isOptional: true},
 	{key: toolsKey, noun: "etcd's programs", isList: true},
@@ -89,6 +93,9 @@ func (n *node) facts(nodes, members []*node) map[string]observed {
 	if len(s.Users) > 0 {
 		facts[usersKey] = observed{items(s.Users...), s.Users}
 	}
+	if n.knowsCertificates {
+		facts[certificatesKey] = observed{certificateItems(n.certificates), n.certificates}
+	}
 	if slices.Contains(members, n) {
 		maps.Copy(facts, n.memberFacts(members))
 	}
@@ -108,6 +115,9 @@ func (n *node) memberFacts(members []*node) map[string]observed {
 	}
 	if n.knowsAuth {
 		facts[authKey] = observed{items(n.auth), cmp.Or(n.auth, layout.NoAuth)}
+	}
+	if files := n.operatorFiles(); files.Cert != "" {
+		facts[operatorKey] = observed{operatorItems(n.operator), files}
 	}
 	if n.knowsMounts {
 		facts["system.mounts"] = observed{mountItems(n.system.Mounts), n.system.Mounts}
@@ -143,6 +153,7 @@ func statedFacts(d *layout.Directory, h layout.DirectoryHost) map[string][]strin
 		"system.path": items(s.Path), "system.sudo": sudoItems(s.Sudo), "system.sudo-path": items(s.SudoPath),
 		"system.cron": items(s.Cron), "system.cron-path": items(s.CronPath), "system.sh": items(s.Sh),
 		versionKey: items(release), authKey: items(d.Auth), clientsKey: items(d.ClientCerts...),
+		operatorKey: operatorItems(h.Member.OperatorTLS), certificatesKey: certificateItems(h.Member.Certificates),
 		"unit": items(h.Member.Unit), "manifest": items(h.Member.Manifest), "docker-start": items(h.DockerStart),
 		"system.mounts": mountItems(s.Mounts), "system.missing": statedList(s.Missing),
 	}

@@ -3,12 +3,11 @@ package clusterimport
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/url"
 	"slices"
-	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -21,34 +20,34 @@ type peer struct {
 	IsLearner  bool
 }
 
-// findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier.
+// findPeers asks etcd for its members, because kubeadm's manifests name only those that joined earlier. The peer port needs
+// neither the gateway nor a login: see peerMembersHandler in etcd's server/etcdserver/api/etcdhttp/peer.go.
 func (n *node) findPeers() {
 	var list struct{ Members []peer }
-	_ = json.Unmarshal([]byte(n.askEtcd(askMembers, askMembersTLS)), &list) // on error, the list stays empty
-	n.peers = list.Members
-	if len(n.peers) == 0 {
-		_ = json.Unmarshal([]byte(n.askPeerPort()), &n.peers)
+	response, ofClientPort := n.send(askMembers, n.clientPort(n.operator))
+	if json.Unmarshal([]byte(response), &list) == nil && len(list.Members) > 0 {
+		n.peers = list.Members
+		return
+	}
+	ofClientPort = cmp.Or(ofClientPort, unexpected(response))
+
+	response, ofPeerPort := n.send(askPeers, n.peerPort())
+	if json.Unmarshal([]byte(response), &n.peers) != nil || len(n.peers) == 0 {
+		n.peers = nil
+		n.peersError = fmt.Errorf("on the client port: %w; on the peer port: %w", ofClientPort, cmp.Or(ofPeerPort, unexpected(response)))
 	}
 }
 
-// askPeerPort returns the member list that etcd serves to its peers, or "". It needs neither the gateway nor a login: see
-// peerMembersHandler in etcd's server/etcdserver/api/etcdhttp/peer.go.
-func (n *node) askPeerPort() string {
-	u, err := url.Parse(n.member.PeerURL)
-	if err != nil || u.Host == "" {
-		return ""
-	}
-	if u.Scheme == "http" {
-		return n.shell.ask(askPeers, "http://"+u.Host)
-	}
+// peerPort returns the connection of a peer to the node's etcd.
+func (n *node) peerPort() connection {
 	own := n.member.TLS
-	ca := cmp.Or(own.CA, own.PeerCert)
-	for _, flag := range n.member.Flags {
-		if file, ok := strings.CutPrefix(flag, "peer-trusted-ca-file="); ok && n.member.Container == nil { // a container has other paths
-			ca = file
-		}
+	files := harness.TLSFiles{CA: cmp.Or(own.CA, own.PeerCert), ClientCert: own.PeerCert, ClientKey: own.PeerKey}
+	if config := etcdconfig.Of(n.member.Flags); n.member.Container == nil { // a container has other paths
+		files.CA = cmp.Or(config.Get("peer-trusted-ca-file"), files.CA)
+		files.ClientCert = cmp.Or(config.Get("peer-client-cert-file"), files.ClientCert)
+		files.ClientKey = cmp.Or(config.Get("peer-client-key-file"), files.ClientKey)
 	}
-	return n.shell.ask(askPeersTLS, ca, own.PeerCert, own.PeerKey, "https://"+u.Host)
+	return connection{url: n.member.PeerURL, files: files}
 }
 
 // missingMembers returns the names of the members that etcd has listed, and that were not imported.
@@ -76,7 +75,8 @@ func requireAll(members []*node) error {
 		return hint.Add(fmt.Errorf("etcd's members also include %s, so nothing was written", words.And(missing)), advice)
 	}
 	if members[0].etcd.manifest != "" && !hasMemberList(members) {
-		err := errors.New("etcd did not list its members, and a static Pod's list may be incomplete, so nothing was written")
+		err := fmt.Errorf("etcd did not list its members, and a static Pod's list may be incomplete, so nothing was written (%s, %w)",
+			members[0].hostname, members[0].peersError)
 		return hint.Add(err, "compare your hosts with `etcdctl member list`, then use `firedrill cluster import`, which skips this check")
 	}
 	return nil
@@ -85,7 +85,8 @@ func requireAll(members []*node) error {
 // missingMembersWarning returns a line about the members that were not imported, or "".
 func missingMembersWarning(members []*node) string {
 	if !hasMemberList(members) {
-		return "etcd did not list its members, so check that you specified every member's host.\n"
+		return fmt.Sprintf("etcd did not list its members, so check that you specified every member's host (%s, %v).\n",
+			members[0].hostname, members[0].peersError)
 	}
 	missing := missingMembers(members)
 	if len(missing) == 0 {

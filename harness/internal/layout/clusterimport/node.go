@@ -50,6 +50,8 @@ type node struct {
 	peers    []peer   // the members that its etcd reports
 	readable []string // the files beside etcd's certificate that the ssh user can read
 
+	logins
+
 	containerID  string // of etcd's container in Docker
 	bootObstacle string // why etcd does not start at boot, or ""
 	knowsBoot    bool
@@ -89,6 +91,7 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	n.addBackupJobs(units)
 	n.readSystem()
 	n.addCopiedFiles()
+	n.askEtcd(o.auth)
 	n.readJobStates()
 	n.readLastBackup()
 	n.readStarterSettings()

@@ -25,6 +25,8 @@ type Options struct {
 
 	// RequireAllMembers makes it an error, and not a warning, if etcd lists a member that is not among Hosts.
 	RequireAllMembers bool
+
+	auth string // the method in the directory that a diff compares
 }
 
 func (o Options) say(format string, args ...any) {

@@ -29,7 +29,7 @@ func fakeNodes(t *testing.T, archive string) {
 	script, err := filepath.Abs("testdata/fake.sh")
 	must(t, err)
 	bin, nodes := t.TempDir(), t.TempDir()
-	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut docker findmnt") {
+	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut docker findmnt env sed") {
 		must(t, os.Symlink(script, filepath.Join(bin, program)))
 	}
 	t.Setenv("PATH", bin)
@@ -189,7 +189,7 @@ func TestImportFindsAStaticPodAndItsClients(t *testing.T) {
 	text, err := run(t, Options{}, "a")
 	must(t, err)
 	wantFiles(t, "out/a", podFiles)
-	wantIn(t, text, "etcd 3.6.4 started by /etc/kubernetes/manifests/store.yaml", "could not determine with curl whether etcd has authentication")
+	wantIn(t, text, "etcd 3.6.4 started by /etc/kubernetes/manifests/store.yaml", "could not determine whether etcd has authentication")
 	wantIn(t, content("out/cluster.yaml"), "certificates:\n  - cert: /srv/admin.crt\n    key: /srv/admin.key\n  - cert: /srv/ops-%H.pem\n    key: /srv/ops-%H-key.pem\nhosts:")
 	wantCleanDiff(t)
 }

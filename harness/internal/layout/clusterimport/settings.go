@@ -17,18 +17,19 @@ const importMark = "# `firedrill cluster import` wrote this file."
 
 // settings has the keys of cluster.yaml that an import writes.
 type settings struct {
-	SSHUser   string            `yaml:"ssh-user"`
-	SSHPort   int               `yaml:"ssh-port,omitempty"`
-	Version   string            `yaml:"etcd-version,omitempty"`
-	Size      string            `yaml:"database-size,omitempty"`
-	Backup    string            `yaml:"backup,omitempty"`
-	Unit      string            `yaml:"unit,omitempty"`
-	Manifest  string            `yaml:"manifest,omitempty"`
-	Auth      string            `yaml:"auth,omitempty"`
-	Passwords map[string]string `yaml:"passwords,omitempty"`
-	Clients   []client          `yaml:"client-certificates,omitempty"`
-	System    system            `yaml:"system,omitempty"`
-	Hosts     map[string]host   `yaml:"hosts"`
+	SSHUser   string               `yaml:"ssh-user"`
+	SSHPort   int                  `yaml:"ssh-port,omitempty"`
+	Version   string               `yaml:"etcd-version,omitempty"`
+	Size      string               `yaml:"database-size,omitempty"`
+	Backup    string               `yaml:"backup,omitempty"`
+	Unit      string               `yaml:"unit,omitempty"`
+	Manifest  string               `yaml:"manifest,omitempty"`
+	Auth      string               `yaml:"auth,omitempty"`
+	Passwords map[string]string    `yaml:"passwords,omitempty"`
+	Operator  layout.ClientFiles   `yaml:"operator-certificate,omitempty"`
+	Clients   []layout.ClientFiles `yaml:"client-certificates,omitempty"`
+	System    system               `yaml:"system,omitempty"`
+	Hosts     map[string]host      `yaml:"hosts"`
 }
 
 type host struct {
@@ -39,6 +40,9 @@ type host struct {
 	DockerStart string       `yaml:"docker-start,omitempty"`
 	Etcd        *bool        `yaml:"etcd,omitempty"`
 	System      system       `yaml:"system,omitempty"`
+
+	Operator     layout.ClientFiles   `yaml:"operator-certificate,omitempty"`
+	Certificates []layout.Certificate `yaml:"certificates,omitempty"`
 }
 
 // settingsOf returns cluster.yaml. members are the nodes with etcd.
@@ -50,7 +54,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 		Version: common(members, "the version of etcd", func(n *node) string { return n.version }),
 		Backup:  backup, Unit: etcd.unit, Manifest: etcd.manifest, Clients: clients(members), Hosts: map[string]host{},
 	}
-	s.Auth = common(members, "the authentication", func(n *node) string { return n.auth })
+	s.Auth = commonAuth(members)
 	if s.Auth != "" {
 		s.Passwords = passwords(nodes)
 	} else if slices.ContainsFunc(members, func(n *node) bool { return n.knowsAuth }) {
@@ -61,6 +65,7 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 	for _, n := range nodes {
 		s.Hosts[n.hostname] = n.entry(nodes)
 	}
+	s.shareOperator(members)
 	text := bytes.NewBufferString(importMark + " It contains settings that cannot be derived from the nodes' files.\n")
 	encoder := yaml.NewEncoder(text)
 	encoder.SetIndent(2)
@@ -88,6 +93,7 @@ func (n *node) entry(nodes []*node) (h host) {
 	}
 	h.DockerStart = n.etcd.dockerStart
 	h.System = n.system
+	h.Certificates = n.certificates
 	h.Aliases = slices.DeleteFunc(slices.Clone(n.aliases), isShared)
 	switch inURLs := n.member.Address; {
 	case n.address == "", isShared(n.address):

@@ -159,7 +159,11 @@ func (s *shell) fail(err error) {
 	}
 }
 
-func (s *shell) send(line string) answer {
+func (s *shell) send(line string) answer { return s.sendWithSecret("", line) }
+
+// sendWithSecret gives a command a line on its standard input. printf is built into the shell, so no process has that line
+// among its arguments. No message shows it.
+func (s *shell) sendWithSecret(secret, line string) answer {
 	s.count++
 	if s.count > maxCommands {
 		s.fail(fmt.Errorf("reading the host's files requires more than %s; stopped at `%s`", words.Count(maxCommands, "command"), line))
@@ -170,7 +174,11 @@ func (s *shell) send(line string) answer {
 	if s.options.Verbose {
 		s.options.say("%s$ %s", s.host, line)
 	}
-	a, err := s.exchange(line, commandTimeout)
+	sent := line
+	if secret != "" {
+		sent = `{ printf '%s\n' ` + words.SingleQuote(secret) + " | " + line + "; }"
+	}
+	a, err := s.exchange(sent, commandTimeout)
 	if err != nil {
 		s.fail(fmt.Errorf("run `%s`: %w", line, err))
 	}
@@ -182,12 +190,17 @@ var denied = lazyregexp.New(`[Pp]ermission denied|^curl: \((2|43|58|77)\)|^curl:
 
 // try runs a command that may fail. It also returns the line that ran last.
 func (s *shell) try(c command, values ...string) (_ answer, line string) {
+	return s.tryWithSecret("", c, values...)
+}
+
+func (s *shell) tryWithSecret(secret string, c command, values ...string) (_ answer, line string) {
 	line = c.with(values...)
-	if a := s.send(line); a.ok() || !c.maySudo || !denied.MatchString(a.complaint) {
+	a := s.sendWithSecret(secret, line)
+	if a.ok() || !c.maySudo || !denied.MatchString(a.complaint) || strings.Contains(a.complaint, "etcdserver: ") {
 		return a, line
 	}
 	line = sudo + line
-	return s.send(line), line
+	return s.sendWithSecret(secret, line), line
 }
 
 const sudo = "sudo -n "

@@ -54,7 +54,7 @@ func (u *update) shareSettings(nodes int) {
 
 // sharedKeys returns the top-level keys that a host's key overrides, or nil.
 func (e settingEdit) sharedKeys() []string {
-	if len(e.keys) > 2 && (e.keys[2] == "system" || e.keys[2] == "docker-start") {
+	if len(e.keys) > 2 && (e.keys[2] == "system" || e.keys[2] == "docker-start" || e.keys[2] == operatorKey) {
 		return e.keys[2:]
 	}
 	return nil

@@ -30,7 +30,16 @@ docker)
     case "$2 $3" in *RestartPolicy*) says restart ;; -f*) says labels ;; *) says inspect ;; esac
     ;;
 findmnt) says mounts ;;
-curl)
+curl | env)
+    if [ -e "$root/says/real" ]; then # the test runs an etcd on loopback
+        echo "$*" >>"$NODES/arguments"
+        for arg; do
+            shift
+            case $arg in /*) [ ! -e "$root$arg" ] || arg=$root$arg ;; esac
+            set -- "$@" "$arg"
+        done
+        exec "$program" "$@"
+    fi
     shift $(($# - 1))
     says "${1##*/}"
     ;;
@@ -43,7 +52,7 @@ curl)
     for arg; do
         shift
         case $arg in /*closed*) [ -n "${is_root-}" ] || { echo "$program: $arg: Permission denied" >&2; exit 1; } ;; esac
-        case $arg in /*) arg=$root$arg ;; esac
+        case $arg in /^*) ;; /*) arg=$root$arg ;; esac
         set -- "$@" "$arg"
     done
     [ "$program" = realpath ] || [ "$program" = find ] || exec "$program" "$@"
