@@ -36,6 +36,8 @@
 //     line of any other.
 //   - version, unit, static Pod, authentication, client certificates, port of sshd: any node has another value. An update sets
 //     the key, once all nodes agree.
+//   - logins: `operator-certificate` no longer works although another does, or an application's certificate has another common
+//     name. An update sets the node's key. If etcd refuses Patroni's login, that difference remains.
 //   - files: a file of the directory or of a new import was changed, added or removed. An update copies or removes it. A changed
 //     file in `all/` becomes a file of that node.
 //   - programs: etcd, etcdctl, etcdutl, a utility such as unzip, or a program of the starters was added or removed. An update
