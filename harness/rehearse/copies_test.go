@@ -13,7 +13,7 @@ func TestAPracticeCopyDoesNotStandForProductionWhoseJobHasStopped(t *testing.T) 
 	stamp := func(ago time.Duration) string { return time.Now().UTC().Add(-ago).Format("20060102T150405Z") }
 	// archive is one of the starter job. A restore keeps the member's name, and changes its ID and that of the cluster.
 	archive := func(cluster int, ago time.Duration) stored {
-		name := fmt.Sprintf("etcd-%s-%016x-m1.tar.age", stamp(ago), cluster)
+		name := fmt.Sprintf("etcd-%s-r%d-%016x-m1.tar.age", stamp(ago), 1_799_422_000_000+cluster, cluster) // the revision resembles a time
 		return stored{name, ago, snapshotWith(t, fmt.Sprint("m1#", cluster), 10*cluster)}
 	}
 	history := func(cluster, machine int, first, last time.Duration) stored {

@@ -34,7 +34,7 @@ prune() {
 
 # is_own_archive NAME NEW_NAME. If there are several histories for these names, each has only the archives that it lists.
 is_own_archive() {
-    [[ $1 == *Z-$cluster_id-"$host".tar.age ]] || return
+    [[ $1 == *-$cluster_id-"$host".tar.age ]] || return
     [[ -z $has_other_history ]] || is_among "$1" "$2" "${history[@]}"
 }
 

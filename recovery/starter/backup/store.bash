@@ -71,10 +71,10 @@ hidden_name() { echo ".etcd-$cluster_id-$machine-$host.$1"; }
 
 # name_archive sets archive. A copy with the same cluster ID may have begun a backup in the same second.
 name_archive() {
-    archive=etcd-$stamp-$cluster_id-$host.tar.age
+    archive=etcd-$stamp-r$db_revision-$cluster_id-$host.tar.age
     is_stored "$archive" || return 0
     sleep 1
-    archive=etcd-$(date -u +%Y%m%dT%H%M%SZ)-$cluster_id-$host.tar.age
+    archive=etcd-$(date -u +%Y%m%dT%H%M%SZ)-r$db_revision-$cluster_id-$host.tar.age
 }
 
 # publish NAME

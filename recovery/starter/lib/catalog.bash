@@ -4,6 +4,8 @@
 declare -A names_in=() # the files of each directory that was searched. A directory ends with a slash.
 destinations=()        # the ways to reach the job's destination
 has_searched=''
+declare -A last_saved=() # the name of the last archive that each host has written
+declare -A first_archive=() last_archive=()
 
 # list_directory DIRECTORY fills names_in. The storage may hang in an outage.
 list_directory() {
@@ -29,6 +31,7 @@ search_destinations() {
         list_directory "$directory"
     done
     for host in "${usable[@]}"; do
+        last_saved[$host]=${seen[$host,last_saved]:-}
         [[ ${seen[$host,archives]:-} ]] || continue
         directory=$host:${seen[$host,destination]%/}/
         destinations+=("$directory")
@@ -55,10 +58,36 @@ path_of() {
 # directory_of FILE
 directory_of() { if [[ $1 == */* ]]; then echo "${1%/*}/"; else echo ./; fi; }
 
+# index_archives DIRECTORY... sets first_archive and last_archive to names, by cluster ID, and newest_archive and newest_cluster.
+index_archives() {
+    local file archive_time archive_revision archive_cluster archive_host
+    first_archive=() last_archive=() newest_archive='' newest_cluster=none
+    for file; do list_directory "$file"; done
+    while IFS='' read -r file; do
+        parse_archive_name "$file" || continue
+        newest_archive=$file newest_cluster=${archive_cluster:-none}
+        first_archive[$newest_cluster]=${first_archive[$newest_cluster]:-$file} last_archive[$newest_cluster]=$file
+    done < <(all_names "$@")
+}
+
+# warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
+warn_of_other_clusters() {
+    local named=${1##*/} cluster since
+    parse_archive_name "$named" || return 0
+    index_archives "$(directory_of "$1")"
+    [[ $newest_archive ]] || say "Cannot list $(directory_of "$1"), so it was not searched for newer archives of another cluster ID."
+    since=${first_archive[${archive_cluster:-none}]:-$named}
+    for cluster in "${!last_archive[@]}"; do
+        [[ $cluster != none && $cluster != "$archive_cluster" && ${last_archive[$cluster]} > $since ]] || continue
+        warn "The cluster $cluster has backups in the same place, up to ${last_archive[$cluster]}. It may be production, a copy, or" \
+            "the result of an earlier recovery, and it may have newer data. Check that $named is the one that you want."
+    done
+}
+
 # choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first. It fails without one.
 # Later files may not fit the snapshot, as after a change of Kubernetes' encryption key. It prefers those of the same cluster ID.
 choose_archive() {
-    local named=${2##*/} directory candidate candidates='' chosen='' next='' hour=etcd-YYYYMMDDTHH
+    local named=${2##*/} directory candidate candidates='' series=${2##*/} chosen='' next='' hour=etcd-YYYYMMDDTHH
     archive=$2
     [[ -z $(archives_of "$1" <<<"$named") ]] || return 0
 
@@ -67,6 +96,7 @@ choose_archive() {
     if parse_archive_name "$named"; then
         candidates=$(all_names "$directory" | archives_of "$1" "$archive_cluster")
         for candidate in $(all_names "$directory" | archives_of "$archive_host" "$archive_cluster"); do
+            series+=$'\n'$candidate
             [[ $next || ! $candidate > $named ]] || next=${candidate%%Z-*}
         done
     fi
@@ -77,83 +107,30 @@ choose_archive() {
     [[ $chosen ]] || return
     archive=$directory$chosen
     [[ $candidates ]] || warn "$chosen may be from a different cluster than $named: its name has a different cluster ID."
-    [[ ${chosen%%T*} == "${named%%T*}" ]] || warn "$chosen is from a different day than $named, so its certificates and keys may not fit."
+    [[ $(sort -u <<<"$series"$'\n'"$chosen" | grep -C 2 -xF "$chosen") == *"$named"* ]] ||
+        warn "$chosen is several backups away from $named, so its certificates and keys may not fit."
 }
 
 # choose_newest_archive HOST sets archive to the host's last one at the destination. It fails without one.
 # It prefers those of the hosts' cluster, because a copy on spare machines may write to the same place.
 choose_newest_archive() {
-    local member=${survivor:-$newest} cluster chosen='' archive_time archive_cluster archive_host
+    local member=${survivor:-$newest} cluster chosen=''
     search_destinations
     cluster=$(cluster_id_of "$member")
-    if [[ $survivor && -z $cluster ]] && read_newest_backup && parse_archive_name "${backup_name##*/}"; then
-        chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$archive_cluster" | tail -n 1)
-    elif [[ $cluster ]]; then
-        chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$cluster" | tail -n 1)
-    fi
+    [[ -z $cluster ]] || chosen=$(all_names "${destinations[@]}" | archives_of "$1" "$cluster" | tail -n 1)
     if [[ -z $chosen ]]; then
         chosen=$(all_names "${destinations[@]}" | archives_of "$1" | tail -n 1)
         [[ $chosen ]] || return
-        if [[ $cluster ]]; then
-            warn "$chosen lacks the cluster ID of $member, so it is from before a recovery, or from a different cluster."
-        elif [[ $member ]]; then
-            warn "$chosen may be from a different cluster than $member, whose cluster ID is not known."
-        fi
+        [[ -z $member ]] || warn "$chosen may be from before a recovery, or from a different cluster than $member, whose ID is ${cluster:-not known}."
     fi
     archive=$(path_of "$chosen" "${destinations[@]}")
 }
 
-# cluster_id_of HOST prints it as in the name of an archive. Only a running etcd reports it.
-cluster_id_of() { [[ -z ${seen[$1,cluster]:-} ]] || printf %16s "${seen[$1,cluster]}" | tr ' ' 0; }
-
-# find_newest_backups sets newest_backups to the last archive of each cluster ID at the destination, with the newest first.
-find_newest_backups() {
-    local file clusters=() archive_time archive_cluster archive_host
-    search_destinations
-    newest_backups=()
-    while IFS='' read -r file; do
-        if parse_archive_name "$file" && ! is_among "${archive_cluster:-none}" "${clusters[@]}"; then
-            clusters+=("${archive_cluster:-none}")
-            newest_backups+=("$(path_of "$file" "${destinations[@]}")")
-        fi
-    done < <(all_names "${destinations[@]}" | LC_ALL=C sort -r)
-}
-
-# The timer delays each host's backup by up to 15 minutes. The rest is a margin for their clocks.
-round_minutes=20
-
-# find_later_archive ARCHIVE sets archive to the last one next to it or at the destination, and fails if none is later.
-# It sets is_same_round if all later ones belong to the named one's round of backups, in which each host takes one.
-find_later_archive() {
-    local named=${1##*/} directory file chosen='' minutes archive_time archive_cluster archive_host
-    parse_archive_name "$named" || return
-    local time=$archive_time cluster=$archive_cluster host=$archive_host round=()
-    directory=$(directory_of "$1")
-    list_directory "$directory"
-    search_destinations
-    is_same_round=yes minutes=$(minutes_of "$time")
-    while IFS='' read -r file; do
-        parse_archive_name "$file" || continue
-        if [[ $archive_time > $time ]]; then
-            chosen=$file
-            if [[ -z $is_same_round || $archive_cluster != "$cluster" ]] || is_among "$archive_host" "$host" "${round[@]}" ||
-                (($(minutes_of "$archive_time") - minutes > round_minutes)); then
-                is_same_round=''
-            else
-                round+=("$archive_host")
-            fi
-        elif [[ $archive_cluster == "$cluster" ]] && ((minutes - $(minutes_of "$archive_time") <= round_minutes)); then
-            ! is_among "$archive_host" "${round[@]}" || round=() # a host's second archive begins a new round
-            round+=("$archive_host")
-        fi
-    done < <(all_names "$directory" "${destinations[@]}")
-    [[ $chosen ]] && archive=$(path_of "$chosen" "$directory" "${destinations[@]}")
-}
-
-# minutes_of YYYYMMDDTHHMMSSZ counts from an arbitrary day. The year begins in March, so that a leap day is its last.
-minutes_of() {
-    local year=$((10#${1:0:4})) month=$((10#${1:4:2})) days
-    ((month > 2)) || year=$((year - 1)) month=$((month + 12))
-    days=$((365 * year + year / 4 - year / 100 + year / 400 + (153 * (month - 3) + 2) / 5 + 10#${1:6:2}))
-    echo $(((days * 24 + 10#${1:9:2}) * 60 + 10#${1:11:2}))
+# cluster_id_of HOST prints it as in the name of an archive. Only a running etcd reports it. Otherwise the host's last backup has it.
+cluster_id_of() {
+    if [[ ${seen[$1,cluster]:-} ]]; then
+        printf %16s "${seen[$1,cluster]}" | tr ' ' 0
+    elif [[ $1 ]] && parse_archive_name "${last_saved[$1]:-}"; then
+        echo "$archive_cluster"
+    fi
 }

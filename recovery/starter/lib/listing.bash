@@ -128,7 +128,7 @@ read_backup() (
 
 # show_backup_above NAME OLDER_NAME compares the two only if the second can be an earlier state of the first.
 show_backup_above() {
-    local revision older_revision cluster='' archive_time archive_cluster archive_host
+    local revision older_revision cluster='' archive_time archive_revision archive_cluster archive_host
     read -r revision _ <"$scratch/newer.facts"
     read -r older_revision _ <"$scratch/older.facts"
     ! parse_archive_name "${1##*/}" || cluster=$archive_cluster

@@ -30,33 +30,6 @@ fetch_snapshot() {
 # discard_download makes room for the next call of fetch_snapshot.
 discard_download() { rm -rf "$scratch"/{download,.plaintext,.header,.decrypted,.unpacked,.archive}; }
 
-# warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
-warn_of_other_clusters() {
-    local named=${1##*/} file own since archive_time archive_cluster archive_host
-    local -A last=()
-    parse_archive_name "$named" || return 0
-    own=$archive_cluster since=$archive_time file=${1%"$named"} file=${file:-./}
-    if ! (timeout=30 && fetch_listing "${file%/}") &>/dev/null; then
-        rm -f "$scratch/listing"
-        say "Cannot list $file, so it was not searched for newer archives of another cluster ID."
-        return
-    fi
-
-    while IFS='' read -r file; do
-        parse_archive_name "$file" || continue
-        if [[ $archive_cluster == "$own" ]]; then
-            [[ $archive_time > $since ]] || since=$archive_time
-        elif [[ $archive_cluster && $archive_time > $since ]]; then
-            last[$archive_cluster]=$file
-        fi
-    done < <(sort "$scratch/listing")
-    for file in "${last[@]}"; do
-        parse_archive_name "$file"
-        warn "The cluster $archive_cluster has backups in the same place, up to $file. It may be production, a copy, or the result of" \
-            "an earlier recovery, and it may have newer data. Check that $named is the one that you want."
-    done
-}
-
 # fetch_beginning NAME BYTES writes $scratch/beginning.
 fetch_beginning() {
     local object=${1#s3://}

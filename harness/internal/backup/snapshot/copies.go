@@ -36,7 +36,7 @@ func (c *choice) findOriginal(ctx context.Context, files []*backup, own *backup)
 func (c *choice) findOriginalMachine(ctx context.Context, own *backup) string {
 	var histories []history
 	for _, h := range c.histories {
-		if h.cluster == own.cluster && strings.HasSuffix(own.name, "Z-"+path.Base(h.cluster)+"-"+h.host+".tar.age") {
+		if h.cluster == own.cluster && strings.HasSuffix(own.name, "-"+path.Base(h.cluster)+"-"+h.host+".tar.age") {
 			histories = append(histories, h)
 		}
 	}

@@ -17,8 +17,9 @@ var (
 	yearLast = lazyregexp.New(`(^|\D)[0-3]\d[-_.][0-3]\d[-_.]20\d\d(\D|$)`) // the day or the month may come first
 	// See ParseSnapshot in pkg/snapstore of Gardener's etcd-backup-restore.
 	gardener = lazyregexp.New(`(?:^|/)(Full|Incr)-(\d{1,18})-(\d{1,18})-\d+[^/]*$`)
-	// starterID captures the cluster ID in an archive of the starter job, and what surrounds it. The ID may resemble a date.
-	starterID = lazyregexp.New(`(etcd-\d{8}T\d{6}Z)-([0-9a-f]{16})(-[^/]+\.tar\.age)$`)
+	// starterID captures the cluster ID in an archive of the starter job, and what surrounds it but for the revision. Both
+	// numbers may resemble a date.
+	starterID = lazyregexp.New(`(etcd-\d{8}T\d{6}Z)(?:-r\d+)?-([0-9a-f]{16})(-[^/]+\.tar\.age)$`)
 
 	stamps = lazyregexp.New(`(\d\d[-_.:]\d\d[-_.:]\d\d|\d{4})([-_./:T ]?\d|Z)*` +
 		`|\d*[-_ ]?(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[-_ ]*\d+` +

@@ -93,7 +93,7 @@ func (c *comparison) checkInstalledFiles(n *node) {
 func (c *comparison) checkLastRun(n *node, service string) {
 	advice := repairAdvice(service)
 	age := time.Since(n.lastBackup)
-	limit := c.options.RPO
+	limit := c.maxBackupAge(n)
 	switch state := n.serviceStates[service]; {
 	case state == "failed": // checkService reports it
 	case state != "inactive":
@@ -109,7 +109,16 @@ func (c *comparison) checkLastRun(n *node, service string) {
 			Advice: "check the clocks here and on the node, and run `systemctl start " + service + "` there",
 		})
 	case limit > 0 && age > limit:
-		text := fmt.Sprintf("the last backup is %s old, but the RPO is %s", words.Roughly(age), words.Roughly(limit))
+		text := fmt.Sprintf("the last backup is %s old, but the RPO is %s", words.Roughly(age), words.Roughly(c.options.RPO))
 		c.differ(Finding{Host: n.hostname, Text: text}, advice)
 	}
+}
+
+// maxBackupAge returns the RPO for the member with the newest backup. The others wait for their turn, but not beyond a day.
+func (c *comparison) maxBackupAge(n *node) time.Duration {
+	rpo := c.options.RPO
+	if !slices.ContainsFunc(c.members, func(other *node) bool { return other.lastBackup.After(n.lastBackup) }) {
+		return rpo
+	}
+	return max(rpo, min(rpo*time.Duration(len(c.members)), 25*time.Hour))
 }

@@ -42,8 +42,8 @@ func TestImportDeclaresTheStarterJob(t *testing.T) {
 	must(t, err)
 	wantIn(t, text, "their own key and destination", "It is missing on a:", "backup-job: {cron:")
 	wantIn(t, content("out/cluster.yaml"), layout.StarterJobEntry)
-	wantFiles(t, "out/all", "etc/systemd/system/etcd-backup.service etc/systemd/system/etcd-backup.timer opt/etcd-backup/backup.sh")
-	wantFiles(t, "out/c", "etc/default/etcd etc/systemd/system/etcd.service opt/etcd-backup/facts.bash")
+	wantFiles(t, "out/all", "etc/systemd/system/etcd-backup.service opt/etcd-backup/backup.sh")
+	wantFiles(t, "out/c", "etc/default/etcd etc/systemd/system/etcd-backup.timer etc/systemd/system/etcd.service opt/etcd-backup/facts.bash")
 	wantNotIn(t, content("sent"), "CANARY")
 }
 
@@ -65,6 +65,36 @@ func TestDiffRequiresARecentSuccessOfTheStarterJob(t *testing.T) {
 
 	must(t, os.Remove(success))
 	wantDiff(t, DiffOptions{Update: true, Prefer: sideOfNodes}, "differs a: etcd-backup.service has never run, or its last run failed")
+}
+
+func TestAMemberMayWaitForItsTurn(t *testing.T) {
+	for _, c := range []struct {
+		rpo  time.Duration
+		ages []time.Duration // in hours
+		want string
+	}{
+		{3, []time.Duration{5, 1, 3}, ""},
+		{3, []time.Duration{6, 4, 8}, "b"},
+		{3, []time.Duration{10, 1, 3}, "a"},
+		{25, []time.Duration{1, 3, 48}, "c"},
+	} {
+		all := comparison{options: DiffOptions{RPO: c.rpo * time.Hour}}
+		for i, age := range c.ages {
+			all.members = append(all.members, &node{
+				hostname: "abc"[i : i+1], lastBackup: time.Now().Add(-age * time.Hour), serviceStates: map[string]string{"job": "inactive"},
+			})
+		}
+		for _, n := range all.members {
+			all.checkLastRun(n, "job")
+		}
+		var got string
+		for _, f := range all.report.Differences {
+			got += f.Host
+		}
+		if got != c.want {
+			t.Errorf("%+v: got differences on %q", c, got)
+		}
+	}
 }
 
 func TestDiffRequiresThatAChangedStarterJobIsInstalled(t *testing.T) {

@@ -20,8 +20,8 @@ var (
 	starterJob = backupJob{Timer: path.Base(layout.StarterJobTimer), Starter: true, Files: []string{layout.StarterJobStore}}
 
 	// sharedStarterFiles are in all/, from where the user installs them on every member.
-	sharedStarterFiles = []string{"/" + layout.StarterJobScript, "/" + layout.StarterJobService, "/" + layout.StarterJobTimer}
-	starterFiles       = append([]string{starterFacts}, sharedStarterFiles...)
+	sharedStarterFiles = []string{"/" + layout.StarterJobScript, "/" + layout.StarterJobService}
+	starterFiles       = append([]string{starterFacts, "/" + layout.StarterJobTimer}, sharedStarterFiles...)
 )
 
 // isStarterScript tells the starter job by its stamp, because the user's own job may have the same path.

@@ -2,9 +2,9 @@ package starter_test
 
 import "testing"
 
-// storedArchives defines `saved DAY CLUSTER HOST`, which creates an archive, and `at` with the same arguments, which prints its path.
+// storedArchives defines `saved DAY CLUSTER HOST [REVISION]`, which creates an archive, and `at`, which prints its path.
 const storedArchives = `prepare_jobs; mkdir store
-	at() { echo "store/etcd-2030010$1T000000Z-${2:+00000000000000$2-}$3.tar.age"; }
+	at() { echo "store/etcd-2030010$1T000000Z-${4:+r$4-}${2:+00000000000000$2-}$3.tar.age"; }
 	saved() { touch "$(at "$@")"; }
 	saved 1 a1 m1; saved 3 a1 m1`
 
@@ -29,6 +29,9 @@ func TestAnEmptyHostGetsTheFilesOfTheSameCluster(t *testing.T) {
 		"saved 3 '' m2" + choose:                "^WARNING: .* different cluster .*store/etcd-20300103T000000Z-m2.tar.age\n$",
 		"saved 3 a1 m2; touch store/etcd-20300103T000100Z-00000000000000a1-m{1,2}.tar.age" + choose: "T000000Z-0+a1-m2.tar.age\n$",
 
+		"saved 2 a1 m2 7; saved 4 a1 m2 9" + choose:                "^store/etcd-20300102T[^\n]*\n$",
+		"saved 0 a1 m2 7; saved 2 a1 m1 8; saved 4 a1 m2" + choose: "^WARNING: .* several backups away",
+
 		"saved 3 a1 other-m2" + choose: "has no etcd.*exit status 1",
 	})
 }
@@ -42,7 +45,7 @@ func TestAnEmptyHostGetsItsNewestArchive(t *testing.T) {
 	const choose = `; named_archive=''; find_archive_of m2 || refuse_without_archive m2; echo "$archive"`
 	expectCalls(t, generate(t, "systemd", "member-lost"), atDestination, map[string]string{
 		"saved 1 a1 m2; saved 2 a1 m2; saved 3 b1 m2" + choose:                  `^/\S+/store/etcd-20300102T000000Z-0+a1-m2.tar.age\n$`,
-		"saved 2 b1 m2" + choose:                                                "^WARNING: .* lacks the cluster ID of m1.*-0+b1-m2.tar.age\n$",
+		"saved 2 b1 m2" + choose:                                                "^WARNING: .* different cluster than m1.*-0+b1-m2.tar.age\n$",
 		`saved 1 a1 m2; seen[m1,archives]=$(basename "$(at 2 a1 m2)")` + choose: `^m1:/\S+/etcd-20300102T`,
 		":" + choose:                     "store/ has no etcd.*--archive FILE.*exit status 1",
 		"seen[m1,destination]=" + choose: "name no destination.*exit status 1",
@@ -66,10 +69,10 @@ func TestOnlyADifferentArchiveReplacesInstalledFiles(t *testing.T) {
 
 func TestANewerCopyNeedsItsOwnWord(t *testing.T) {
 	const (
-		prepare = atDestination + `; has m1 stopped revision=; find_key() { :; }
+		prepare = atDestination + `; has m1 stopped revision=
 			ask() { confirm_newer_copies "${1:-snap}" 500; }
 			restore() { snapshot=file; ask "$(at "$@")"; }
-			backup_has() { backups_use_age=yes; eval "print_revision_of() { $1; }"; }`
+			backup_has() { backups_use_age=yes; saved 4 a1 m1 "$1"; }`
 		asks = ".*asked for older\n$"
 	)
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
@@ -85,15 +88,10 @@ func TestANewerCopyNeedsItsOwnWord(t *testing.T) {
 
 		"rolls_back=yes asked_revision=586; restore 1 a1 m1": "^$",
 
-		"touch store/etcd-20300103T001500Z-00000000000000a1-m2.tar.age; restore 3 a1 m1": "same round[^\n]*\n$",
 		"touch store/etcd-20300103T000001Z-00000000000000a1-m1.tar.age; restore 3 a1 m1": asks,
 		"touch store/etcd-20300103T000001Z-00000000000000b1-m2.tar.age; restore 3 a1 m1": asks,
 
-		"backup_has 'echo 501'; ask":    "20300103T.* has revision 501" + asks,
-		"backup_has 'echo 500'; ask":    "^Reading [^\n]*\n$",
-		"backup_has 'die damaged'; ask": "was not compared: damaged\n$",
-
-		"echo $(($(minutes_of 20280301T000500Z) - $(minutes_of 20280229T235000Z)))": "^15\n$",
-		"echo $(($(minutes_of 20310101T000800Z) - $(minutes_of 20301231T230900Z)))": "^59\n$",
+		"backup_has 501; ask": "20300104T.* has revision 501" + asks,
+		"backup_has 500; ask": "^$",
 	})
 }

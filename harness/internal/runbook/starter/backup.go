@@ -42,11 +42,12 @@ func (set *Set) AddBackupJob() (written []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	files := map[string]string{"all/" + layout.StarterJobScript: script}
-	for _, unit := range []string{layout.StarterJobService, layout.StarterJobTimer} {
-		files["all/"+unit] = set.sources["backup/"+path.Base(unit)]
+	files := map[string]string{
+		"all/" + layout.StarterJobScript:  script,
+		"all/" + layout.StarterJobService: set.sources["backup/"+path.Base(layout.StarterJobService)],
 	}
-	for _, m := range s.members {
+	for i, m := range s.members {
+		files[m.Hostname+"/"+layout.StarterJobTimer] = set.sources.timerOf(i, len(s.members))
 		files[m.Hostname+"/"+layout.StarterJobFacts] = backupFactsHeader + s.backupFactsOf(m)
 	}
 

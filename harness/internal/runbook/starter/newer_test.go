@@ -3,39 +3,50 @@ package starter_test
 import "testing"
 
 func TestARebuildComparesOnlyTheBackupsOfItsCluster(t *testing.T) {
-	const prepare = atDestination + `; saved 2 b1 m1; saved 4 b1 m1; saved 3 a1 m2; saved 4 b1 m2
-		survivor=m1 backups_use_age=yes named_archive=''; find_key() { :; }
-		print_revision_of() { if [[ $1 == *b1-m* ]]; then echo 90000 b1 b2; else echo "$own a1 a2"; fi; }
-		ask() { own=$1; confirm_newer_copies m1 500; }`
-	const stopped = "has m1 stopped revision=500 cluster=; "
+	const prepare = atDestination + `; saved 2 b1 m1 90000; saved 4 b1 m1 90000; saved 4 b1 m2 90000
+		survivor=m1 backups_use_age=yes named_archive=''
+		ask() { saved 3 a1 m2 "$1"; confirm_newer_copies m1 500; }`
+	const stopped = `has m1 stopped revision=500 cluster= "last_saved=$(basename "$(at 3 a1 m1)")"; `
 	expectCalls(t, generate(t, "systemd", "quorum-lost"), prepare, map[string]string{
-		"has m1 no-quorum revision=500 cluster=a1; ask 500": "^WARNING: [^\n]*b1-m2.tar.age is from a different cluster[^\n]*\nReading [^\n]*\n$",
-		stopped + "ask 500": "b1-m2.tar.age is from a different cluster[^\n]*\nReading [^\n]*\n$",
+		"has m1 no-quorum revision=500 cluster=a1; ask 500": "^$",
+
+		stopped + "ask 500": "^$",
 		stopped + "ask 501": "run: restore.sh \\S+a1-m2.tar.age\nasked for older\n$",
-		stopped + `own=500; find_archive_of m2; echo "$archive"`: "\n/\\S+a1-m2.tar.age\n$",
-		stopped + "find_key() { false; }; find_archive_of m2":    "b1-m2.tar.age may be from a different cluster",
+		stopped + `ask 500; find_archive_of m2; echo "$archive"`: "^/\\S+a1-m2.tar.age\n$",
+		stopped + "seen[m1,last_saved]=; find_archive_of m2":     "b1-m2.tar.age may be from .* a different cluster",
+		stopped + "seen[m1,last_saved]=; ask 500":                "b1-m2.tar.age\nasked for older\n$",
 	})
 }
 
 func TestARebuildAsksAboutTheBackupsOfALaterRecovery(t *testing.T) {
-	const prepare = atDestination + `; saved 4 b1 m1; saved 5 b1 m2
-		survivor=m1 backups_use_age=yes; find_key() { :; }
-		print_revision_of() { if [[ $1 == *b1-m* ]]; then echo 90000 b1 b2; else echo 500 a1 a2; fi; }
-		ask() { confirm_newer_copies m1 500; }
-		words() { ask 2>&1 | sed -n 's/^asked for //p'; }`
+	const prepare = atDestination + `; saved 3 a1 m2 500; saved 4 b1 m1 90000; saved 5 b1 m2 90000
+		survivor=m1 backups_use_age=yes
+		ask() { confirm_newer_copies m1 500; }`
 	const (
-		asks    = "revision 90000[^\n]*a later recovery, or a copy[^\n]*run: restore.sh \\S+b1-m2.tar.age\nasked for older\n$"
+		asks    = "a later recovery, or a copy.*revision 90000[^\n]*run: restore.sh \\S+b1-m2.tar.age\nasked for older\n$"
 		rebuilt = "revision=95000 record_restored_revision=95000 record_source_revision=500 'member_ids=c1 c2'; "
 	)
 	r := generate(t, "systemd", "quorum-lost")
-	for _, has := range []string{"has m1 no-quorum cluster=a1 ", "has m1 stopped cluster= "} {
+	for _, has := range []string{"has m1 no-quorum cluster=a1 ", `has m1 stopped cluster= "last_saved=$(basename "$(at 3 a1 m1)")" `} {
 		expectCalls(t, r, prepare, map[string]string{
-			has + "revision=500; ask":                  asks,
-			has + "revision=500; rm store/*a1-m*; ask": asks,
-			has + "revision=500; saved 2 b1 m3; words": "^$", // a copy, beside which the cluster went on
-			has + rebuilt + "rm store/*a1-m*; words":   "^$", // no backup since the last rebuild
+			has + "revision=500; ask":                      asks,
+			has + "revision=500; rm store/*a1-m*; ask":     asks,
+			has + "revision=500; saved 2 b1 m3 90000; ask": "^$", // a copy, beside which the cluster went on
+			has + rebuilt + "rm store/*a1-m*; ask":         "^$", // no backup since the last rebuild
 		})
 	}
+}
+
+func TestARebuildDoesNotWaitForADownload(t *testing.T) {
+	const prepare = `prepare_jobs; try_step() { :; }; backup_setting() { echo s3://example/etcd; }; find_key() { :; }
+		aws() { [[ $2 == ls ]] || { touch downloaded; return 1; }; echo "2030-01-01 00:00:00 65736 etcd-20300101T000000Z-$stored-m2.tar.age"; }
+		has m1 no-quorum revision=500 cluster=a1; survivor=m1 backups_use_age=yes
+		ask() { stored=${1}00000000000000a1; confirm_newer_copies m1 500; [[ ! -e downloaded ]] || echo downloaded; }`
+	expectCalls(t, generate(t, "systemd", "quorum-lost"), prepare, map[string]string{
+		"ask r500-": "^$",
+		"ask r501-": "has revision 501.*asked for older\n$",
+		"ask ''":    "^WARNING: [^\n]* was not compared[^\n]*--list s3://example/etcd/\n$",
+	})
 }
 
 func TestDataThatWasMovedAsideIsComparedWithoutItsBump(t *testing.T) {
@@ -99,15 +110,15 @@ func TestFinishingARunComparesTheHostsThatAreLeftOut(t *testing.T) {
 	})
 }
 
-func TestOnlyABackupOfTheSameRoundNeedsNoQuestion(t *testing.T) {
-	const prepare = atDestination + `; has m1 stopped revision=; snapshot=file
-		taken() { for file; do touch "store/etcd-20300104T${file%-*}00Z-00000000000000a1-${file#*-}.tar.age"; done; }
-		ask() { confirm_newer_copies store/etcd-20300104T1210*-m1.tar.age 500; }`
-	const sameRound = "^\\S+T121200Z\\S+ is a later backup of the same round[^\n]*\n$"
+func TestOnlyABackupWithMoreWritesNeedsAQuestion(t *testing.T) {
+	const prepare = atDestination + `; has m1 stopped revision=; snapshot=file; saved 4 a1 m1 500
+		ask() { confirm_newer_copies "$(at 4 a1 m1 500)" 500; }`
+	const asks = "asked for older\n$"
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
-		"taken 1210-m1 1212-m2; ask":                 sameRound,
-		"taken 1200-m1 1201-m2 1210-m1 1212-m2; ask": sameRound,
-		"taken 1205-m2 1210-m1 1212-m2; ask":         "asked for older\n$",
-		"taken 1210-m1 1250-m2; ask":                 "asked for older\n$",
+		"saved 5 a1 m2 500; ask":   "^$",
+		"saved 5 a1 m2 7; ask":     "^$",
+		"saved 4 a1 m2 501; ask":   "has revision 501.*" + asks,
+		"saved 5 b1 m2 7; ask":     "is a later backup.*" + asks,
+		"saved 2 b1 m2 90000; ask": "^$",
 	})
 }

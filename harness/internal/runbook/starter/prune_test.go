@@ -61,7 +61,7 @@ type jobRun struct {
 }
 
 func (r jobRun) archive() string {
-	return "etcd-" + r.clock.Format("20060102T150405Z") + "-" + r.cluster + "-m1.tar.age"
+	return fmt.Sprintf("etcd-%s-r%d-%s-m1.tar.age", r.clock.Format("20060102T150405Z"), r.revision, r.cluster)
 }
 
 // pruneAfterEach returns the archives that each run has left in a directory with some files, and the runs that have failed.
@@ -192,6 +192,12 @@ func TestPruningFollowsTheSettings(t *testing.T) {
 			t.Errorf("%s: got %d archives and the failures %v, want %d and none", settings, got, failed, want)
 		}
 	}
+}
+
+func TestPruningIncludesTheArchivesWithoutARevision(t *testing.T) {
+	runs := dailyRuns(3)
+	left, _ := pruneAfterEach(t, "keep=1 keep_days=1", []string{"etcd-20200101T000000Z-" + production + "-m1.tar.age"}, runs)
+	NewWithT(t).Expect(left[2]).To(ConsistOf(runs[1].archive(), runs[2].archive()))
 }
 
 func TestAClusterThatHasLostItsDataRemovesNothing(t *testing.T) {

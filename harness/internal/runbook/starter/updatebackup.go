@@ -12,7 +12,7 @@ import (
 // firstVersionWithKeepDays is also the first whose archives have a cluster ID.
 const firstVersionWithKeepDays = 4
 
-// planBackupJob updates the starter job in the cluster's directory. Its units stay, because they have the user's schedule.
+// planBackupJob updates the starter job in the cluster's directory. Its service stays, and so does an edited timer.
 // installerDir is nil if no directory gets the installer.
 func (u *update) planBackupJob(installerDir *directory) error {
 	s := u.shared
@@ -27,15 +27,28 @@ func (u *update) planBackupJob(installerDir *directory) error {
 		return err
 	}
 
+	sharedPath := filepath.Join(s.cluster.Name, "all", layout.StarterJobTimer)
+	shared, err := readUserFile(sharedPath)
+	if err != nil {
+		return err
+	}
+	if shared.exists && !shared.hasOwnSchedule() {
+		u.obsolete = append(u.obsolete, sharedPath)
+	}
+
 	var hosts []string
-	for _, m := range s.members {
+	for i, m := range s.members {
+		hasNewTimer, err := u.planTimer(i, shared)
+		if err != nil {
+			return err
+		}
 		facts, err := readUserFile(filepath.Join(s.cluster.Name, m.Hostname, layout.StarterJobFacts))
 		if err != nil {
 			return err
 		}
 		block := s.backupFactsOf(m)
 		u.replaceBlock(facts, block, backupFactsHeader+block)
-		if u.changes(script) || u.changes(facts) {
+		if u.changes(script) || u.changes(facts) || hasNewTimer {
 			hosts = append(hosts, words.ScriptWord(m.Hostname))
 		}
 	}

@@ -2,13 +2,16 @@ package starter_test
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	. "github.com/onsi/gomega"
 
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const (
@@ -47,6 +50,54 @@ func TestUpdateRenewsTheBackupJob(t *testing.T) {
 	u.Expect(os.RemoveAll("a/opt")).To(Succeed()) // as for a new member
 	u.Expect(u.update(runbooks).Warnings).To(ContainElement(MatchRegexp(`install it:\n  .*/install-backup.sh \S+ a$`)))
 	u.Expect(u.files()[jobFacts]).To(ContainSubstring("host='a'"))
+}
+
+// releasedTimer is the one that all members had up to version 4.
+const releasedTimer = `[Unit]
+Description=Back up etcd every six hours
+
+[Timer]
+OnCalendar=00/6:00 UTC
+# Makes it unlikely that the members load their disks at the same time.
+RandomizedDelaySec=15min
+Persistent=true
+
+[Install]
+WantedBy=timers.target
+`
+
+func TestTheMembersTakeTurnsUnlessTheUserHasChosenASchedule(t *testing.T) {
+	const timer = "/" + layout.StarterJobTimer
+	hourly := strings.Replace(releasedTimer, "00/6:00 UTC", "hourly", 1)
+	const turns = "a 00/6:00 UTC, b 02/6:00 UTC, c 04/6:00 UTC"
+	for _, c := range []struct {
+		timers files // nil: those of init
+		want   string
+	}{
+		{nil, turns},
+		{files{"all": releasedTimer}, turns},
+		{files{"a": releasedTimer, "b": hourly}, "a 00/6:00 UTC, b hourly, c 04/6:00 UTC"},
+		{files{"all": hourly}, "all hourly"},
+	} {
+		u, runbooks := withEarlierJob(t)
+		for _, host := range []string{"a", "b", "c"} {
+			if c.timers != nil {
+				u.Expect(os.Remove(host + timer)).To(Succeed())
+			}
+		}
+		for dir, text := range c.timers {
+			write(t, dir+timer, text)
+		}
+		u.update(runbooks)
+
+		var got []string
+		for _, dir := range []string{"all", "a", "b", "c"} {
+			if _, rest, found := strings.Cut(u.files()[dir+timer], "OnCalendar="); found {
+				got = append(got, dir+" "+words.FirstLine(rest))
+			}
+		}
+		u.Expect(strings.Join(got, ", ")).To(Equal(c.want))
+	}
 }
 
 func TestUpdateSaysThatTheRetentionOfAReleasedJobChanges(t *testing.T) {

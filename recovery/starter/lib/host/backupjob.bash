@@ -26,6 +26,7 @@ report_destination() {
     local destination
     destination=$(job_setting destination)
     report destination
+    echo "last_saved $(sed 's|.*/||' /var/lib/etcd-backup.last 2>/dev/null)"
     [[ $destination != /* ]] || echo "archives $(timeout 10 ls "$destination/" | grep -x 'etcd-\S*\.tar\.age' | tr '\n' ' ')"
 }
 

@@ -159,7 +159,7 @@
 //   - For a timer, the host's `systemd-analyze` reads `OnCalendar=`, `OnUnitActiveSec=` and `OnUnitInactiveSec=`.
 //     `RandomizedDelaySec=` is added.
 //   - If the job's commands or hosts have different schedules, the result is a range, up to the interval of the least frequent
-//     command.
+//     command. The hosts of the starter job take turns, so their runs count together.
 //   - The job's own duration and daylight saving time are left out. A `script` has no schedule.
 //
 // A cron file that Debian's cron refuses, as for `0 0/6 * * *`, or whose schedule never matches, is an error before the drill. A

@@ -86,6 +86,9 @@ func scheduleOnHosts(ctx context.Context, job *layout.BackupJob, s starter, host
 		return nil, fmt.Errorf("read the combined schedule of %s: %w", job.Name(), err)
 	}
 	schedule.Interval = slices.Min(slices.Concat(intervals, together))
+	if job.Starter { // each of its runs saves the whole cluster's data
+		schedule.RarestInterval = schedule.Interval
+	}
 	return schedule, nil
 }
 

@@ -93,5 +93,6 @@ func TestScheduleCombinesTimersOnAllHosts(t *testing.T) {
 	g.Expect(scheduleOnHosts(t.Context(), &layout.BackupJob{}, &timer{}, hosts[:2])).To(And(
 		HaveField("Interval", 13*time.Hour), HaveField("RarestInterval", 25*time.Hour), HaveField("RandomDelay", time.Hour),
 	))
+	g.Expect(scheduleOnHosts(t.Context(), &layout.BackupJob{Starter: true}, &timer{}, hosts[:2])).To(HaveField("RarestInterval", 13*time.Hour))
 	g.Expect(scheduleOnHosts(t.Context(), &layout.BackupJob{}, &timer{}, hosts[1:])).To(BeNil(), "one timer cannot be read")
 }
