@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Usage: install-backup.sh [OPTION...] CLUSTER_DIR [HOST...]
+# Usage: install-backup.sh [OPTION...] [CLUSTER_DIR [HOST...]]
 #
 # Installs the backup job from the cluster's directory on all hosts, or on those that you name, with the settings in backup.conf.
 # First each host takes a test backup with the new job, and your private key must open it. Only then is any job replaced.
-# Run it again after each change of the job or its settings.
+# Run it again after each change of the job or its settings. The default directory is the cluster in ../firedrill.yaml.
 #
 #   --age-identity FILE the private key, instead of ~/etcd-backup.key
 set -euo pipefail
@@ -15,13 +15,15 @@ backup_settings=$(dirname "$(readlink -f "$0")")/backup.conf
 
 main() {
     local host
-    (($#)) || usage_error "name the cluster's directory"
+    (($#)) || set -- "$(cluster_of_plan)"
+    [[ $1 ]] || usage_error "name the cluster's directory"
     choose_members "${@:2}"
     check_backup_settings
     for host in "${hosts[@]}"; do pack_job "$host" "${1%/}"; done
-    describe_retention
+    echo "The job never removes archives without this cluster's ID, as from an earlier version or before a recovery: delete them yourself."
     connect "${hosts[@]}"
     require_no_problems "${hosts[@]}"
+    warn_of_key_change
     timeout=$((timeout > 7200 ? timeout : 7200)) # the limit of etcd-backup.service
 
     unfinished="No host's job or settings were changed."
@@ -29,7 +31,25 @@ main() {
     unfinished="The installation is unfinished."
     for host in "${hosts[@]}"; do install_job_on "$host"; done
     unfinished=''
-    echo "The backup job is installed on ${hosts[*]}. Keep a copy of the private key: no backup opens without it."
+    echo "The backup job is installed on ${hosts[*]}. Keep a copy of the private key, and of any earlier one: no backup opens without its key."
+}
+
+cluster_of_plan() (
+    cd "${backup_settings%/*}/.." && directory=$(sed -n 's/^cluster: *//p' firedrill.yaml | sed 's/ *#.*//' | tr -d "\"'\r") &&
+        [[ $directory ]] && cd "$directory" && pwd
+) 2>/dev/null
+
+# warn_of_key_change precedes the installation, after which no host knows the old keys.
+warn_of_key_change() {
+    local host old new
+    new=$(backup_setting public_keys | tr -s ' ' '\n' | sort)
+    try_step "${hosts[*]}" report_backup_job || true
+    for host in "${hosts[@]}"; do
+        old=${seen[$host,public_keys]:-}
+        [[ $old && $(tr -s ' ' '\n' <<<"$old" | sort) != "$new" ]] || continue
+        warn "The key changes, but the backups so far are encrypted to $old. Keep the old private key until they are deleted." \
+            "To use both, pass each as --age-identity, or append the old one to ~/etcd-backup.key."
+    done
 }
 
 choose_members() {
@@ -64,19 +84,6 @@ pack_job() {
     grep -q '^test_job()' "$files/backup.sh" || die "backup.sh in $2 is out of date: run 'firedrill runbook update'"
     tr -d '\r' <"$backup_settings" >"$files/etcd-backup.conf"
     tar -cf "$files.tar" -C "$files" backup.sh facts.bash etcd-backup.{conf,service,timer}
-}
-
-# An upgrade from version 3, which had only keep and no cluster ID, can fill the destination.
-describe_retention() {
-    local host settings
-    for host in "${hosts[@]}"; do
-        settings=$(sed 's/#.*//' "$scratch/$host.job"/{facts.bash,etcd-backup.conf})
-        if [[ $settings =~ (^|[^[:alnum:]_])keep=[\"\']?[0-9] && $settings != *keep_days=* ]]; then
-            warn "The job sets keep, but not keep_days, so each host also keeps all archives of today and of 7 earlier days:" \
-                "about 32, at four a day. Check that they fit, or set keep_days in $backup_settings."
-        fi
-    done
-    echo "The job never removes archives without this cluster's ID, as from an earlier version or before a recovery: delete them yourself."
 }
 
 test_job_on() {

@@ -8,8 +8,8 @@
 # An empty machine gets its settings and certificates from its newest archive of backup.sh.
 #
 #   --archive FILE      an archive for empty machines, instead of their newest. It has the forms of restore.sh's SNAPSHOT.
-#   --age-identity FILE the private key for the archives, instead of ~/etcd-backup.key
-#   --no-backup-job     do not install the backup job on empty machines
+#   --age-identity FILE the private key for the archives, instead of ~/etcd-backup.key. Repeat it for several keys.
+#   --no-backup-job     do not install the backup job on empty machines, and take no backup
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z

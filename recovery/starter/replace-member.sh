@@ -9,8 +9,8 @@
 # If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD.
 #
 #   --archive FILE      an archive for empty machines, instead of their newest. It has the forms of restore.sh's SNAPSHOT.
-#   --age-identity FILE the private key for the archives, instead of ~/etcd-backup.key
-#   --no-backup-job     do not install the backup job on empty machines
+#   --age-identity FILE the private key for the archives, instead of ~/etcd-backup.key. Repeat it for several keys.
+#   --no-backup-job     do not install the backup job on empty machines, and take no backup
 #   --without MEMBERS   remove these lost hosts or members, separated by commas, and do not replace them
 #   --compare           only compare the members' data, and name those that differ
 set -euo pipefail

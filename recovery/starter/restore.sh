@@ -13,8 +13,8 @@
 #                       DIRECTORY is a path, s3://BUCKET/PREFIX or HOST:/PATH. The default is the destination in backup.conf.
 #   --prefix PREFIX     with --list, count only the keys that begin with PREFIX
 #   --archive FILE      an archive for empty machines, instead of those next to SNAPSHOT. It has the forms of SNAPSHOT.
-#   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key
-#   --no-backup-job     do not install the backup job on empty machines. Use it when you practice on spare machines.
+#   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key. Repeat it for several keys.
+#   --no-backup-job     do not install the backup job on empty machines, and take no backup. Use it to practice on spare machines.
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z

@@ -33,7 +33,7 @@ prepare_archive() {
     check_destination
     begin_backup
     require_quorum
-    find_etcdctl
+    find_tools
     read_cluster_id
     identify_machine
     pack_files

@@ -18,7 +18,7 @@ pack_files() {
 }
 
 # tar fails if a file or its directory changes during the copy, so the caller retries.
-copy_files() { tar --create --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names"; }
+copy_files() { tar --create --acls --gzip --file "$staging_dir/files.tar.gz" --directory / --no-recursion --files-from "$staging_dir/names"; }
 
 # find_control_plane_files sets is_control_plane, and control_plane_files to the files with the flags of its programs.
 find_control_plane_files() {
@@ -32,7 +32,7 @@ find_control_plane_files() {
     require_encryption_config
 }
 
-# list_unit_files UNIT-FILE... prints the files of units, and the links that enable them.
+# list_unit_files UNIT-FILE... prints the files of units, their drop-ins, and the links that enable them.
 list_unit_files() {
     local file unit settings_files=() unit_groups
     for file; do
@@ -66,9 +66,12 @@ require_all_files() {
 
 # list_files prints paths, of which some may not exist.
 list_files() {
-    local file
-    printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}"
-    printf '%s\n' /opt/etcd-backup/{backup.sh,facts.bash} /etc/etcd-backup.{conf,env} /etc/systemd/system/etcd-backup.{service,timer}
+    local file units
+    read -ra units <<<"$(systemctl show --property OnFailure,OnSuccess etcd-backup.service ${unit:+"$unit"} | cut -sd = -f 2 | tr '\n' ' ')"
+    units+=(etcd-backup.service etcd-backup.timer)
+    mapfile -t units < <(list_unit_files "${units[@]/#//etc/systemd/system/}")
+    printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}" "${units[@]}"
+    printf '%s\n' /opt/etcd-backup/{backup.sh,facts.bash} /etc/etcd-backup.{conf,env}
     for file in "${required_files[@]}"; do
         if [[ -d $file ]]; then
             find -H "$file" ! -type d
@@ -76,7 +79,7 @@ list_files() {
             list_small_files "${file%/*}" -maxdepth 1
         fi
     done
-    list_named_files "${settings_files[@]}"
+    list_named_files "${settings_files[@]}" "${units[@]}"
 
     [[ $is_control_plane ]] || return 0
     list_small_files /etc/kubernetes ! -path '/etc/kubernetes/tmp/*'
@@ -86,13 +89,13 @@ list_files() {
         /etc/systemd/system/kubelet.service{,.d/*.conf}
 }
 
-# list_named_files FILE... prints the files that the settings in these files name.
+# list_named_files FILE... prints the files that the settings in these files name, except for programs, logs and data.
 list_named_files() {
     local path
-    { grep -Ehsv '^\s*[#;]' "$@" /dev/null | grep -Eo '(/[[:alnum:]_.@+-]+)+' || true; } | sort -u | while read -r path; do
+    { grep -Ehsv '^\s*[#;]' "$@" /dev/null | sed "s/%H/$HOSTNAME/g" | grep -Eo '(/[[:alnum:]_.@+-]+)+' || true; } | sort -u | while read -r path; do
         case $path in
-            /dev/* | /proc/* | /sys/* | /run/* | /var/run/* | /var/log/* | /etc/localtime) ;;
-            *) [[ ! -f $path ]] || list_small_files "$path" ;;
+            /dev/* | /proc/* | /sys/* | /run/* | /var/run/* | /var/log/* | /etc/localtime | *.log | *.db | "$data_dir"/member/*) ;;
+            *) [[ ! -f $path || $(head -c 4 "$path" | tr -cd ELF) == ELF ]] || find -L "$path" -size -1024k ;;
         esac
     done
 }

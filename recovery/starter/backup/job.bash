@@ -78,10 +78,13 @@ require_quorum() {
     [[ $alarms != *CORRUPT* ]] || die "etcd has the alarm CORRUPT, so no backup was taken"
 }
 
-find_etcdctl() {
-    tools_dir=$staging_dir is_claimed=yes
+find_tools() {
+    local tool
+    tools_dir=$staging_dir is_claimed=yes restores_data=yes
     install_tools
-    has_tool etcdctl || die "${etcdctl:-etcdctl} is missing: install it from etcd's release"
+    for tool in etcdctl "$(needed_tool)"; do
+        has_tool "$tool" || die "${!tool:-$tool} is missing: install it from etcd's release, and check its path in /opt/etcd-backup/facts.bash"
+    done
 }
 
 # restore.sh and rebuild.sh give a cluster a new ID, so a copy has other names for its files than the original.
@@ -105,19 +108,25 @@ save_snapshot() {
     local needed free output copies=1
     ! is_in_s3 || copies=2
     needed=$((copies * $(mebibytes "$(stat -Lc %s "$db")") + 256))
-    free=$(($(df -m --output=avail "$staging_dir" | tail -n 1)))
+    free=$(($(df -B 1M --output=avail "$staging_dir" | tail -n 1)))
     ((free >= needed)) || die "the snapshot needs $needed MiB free in $work_dir, which has $free: free some space, or set work_dir"
     output=$(run_etcdctl "$timeout" snapshot save "$staging_dir/snapshot.db" 2>&1) || die "cannot save a snapshot: ${output##*$'\n'}"
 }
 
 # A snapshot ends with the SHA-256 sum of the rest, which etcdctl does not compare (client/v3/snapshot/v3_snapshot.go).
+# That sum also matches if the member's disk has damaged a page. "snapshot status" reads all pages.
 verify_snapshot() {
-    local file=$staging_dir/snapshot.db stated computed
+    local file=$staging_dir/snapshot.db stated computed output
     stated=$(tail -c 32 "$file" | od -An -v -tx1 | tr -d ' \n')
     computed=$(head -c -32 "$file" | sha256)
     [[ $stated == "${computed%% *}" ]] || die "the snapshot does not match its checksum: check the disk of $work_dir"
-    read_database "$file" || die "the snapshot is not a readable database: this member's data may be damaged"
-    ((db_revision > 1)) || die "etcd has no data, so no backup was taken. If it had some, restore it."
+    if ! output=$(run_snapshot_tool snapshot status "$file" --write-out json 2>&1) || [[ $output != *'"revision":'* ]] || ! read_database "$file"; then
+        { grep -Em 1 '^(Error|panic|fatal)' <<<"$output" || tail -n 1 <<<"$output"; } | cut -c 1-300 >&2
+        die "the snapshot cannot be read, so no backup was taken. If the data of $host is damaged, run: replace-member.sh $host"
+    fi
+    if ((db_revision == 1)) && list_destination | grep -x 'etcd-.*\.tar\.age' | grep -v Z-r1- >/dev/null; then
+        die "etcd has no data, unlike its earlier backups, so none was taken. Restore the data, or give a new cluster its own destination."
+    fi
 }
 
 # openssl uses the processor's instructions for SHA-256, unlike many builds of sha256sum.

@@ -59,7 +59,7 @@ store_in_directory() {
 }
 
 # Some network file systems cannot sync a directory. Syncing the whole file system also waits for the writes of others.
-sync_destination() { sync "$destination" 2>/dev/null || sync -f "$destination"; }
+sync_destination() { flush "$destination" 2>/dev/null || sync -f "$destination"; }
 
 discard_unfinished_files() {
     [[ -z $partial_file ]] || rm -f "$partial_file" || true
@@ -88,6 +88,7 @@ try_destination() {
     test_archive=$(hidden_name test)
     publish "$test_archive"
     print_stored "$test_archive" | { head -c 1M >"$1" && cat >/dev/null; } || die "cannot read from $destination: check your access"
+    store "$test_archive" echo || die "the job must overwrite its hidden files in $destination: lock only the names that begin with etcd-"
     read_history "$test_archive"
     remove_stored "$test_archive" || [[ $keep == all ]] || die "cannot delete from $destination: allow that, or set keep=all"
     test_archive=''

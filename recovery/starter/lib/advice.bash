@@ -46,6 +46,8 @@ advise_with_quorum() {
         echo "etcd serves, but has no data. $(mention_kept_data)To get it back, run: restore.sh SNAPSHOT"
     elif describe_refused_writes; then
         return
+    elif ((${#unknown_members[@]})) && ! lists_members "$first" "${down[@]}"; then
+        echo "Other members have taken the place of ${down[*]}. $(how_to_update NEW_HOST)"
     elif ! lists_members "$first" "${down[@]}"; then
         echo "Not all of ${down[*]} are members, so their data may have writes that the cluster lacks." \
             "To give that data up, run: replace-member.sh $(with_commas "${down[@]}")"
@@ -58,6 +60,17 @@ advise_with_quorum() {
     elif [[ ${seen[$first,learner_ids]} ]]; then
         echo "A member is still a learner. Find it in 'etcdctl member list', and run replace-member.sh for it."
     fi
+}
+
+# how_to_update NEW_HOST... prints the commands that bring the facts and the backup job up to date. The last one names the installer.
+how_to_update() {
+    local host words=''
+    for host; do
+        read_fact ssh_options "${predecessor[$host]:-${hosts[0]}}"
+        [[ ! $fact =~ -p\ ([0-9]+) ]] || words+=" --ssh-arg=-p${BASH_REMATCH[1]}"
+        if [[ $fact =~ -l\ ([^ ]+) ]]; then words+=" ${BASH_REMATCH[1]}@$host"; else words+=" $host"; fi
+    done
+    echo "Next to firedrill.yaml, run: firedrill cluster diff --update$words; firedrill runbook update"
 }
 
 advise_without_quorum() {

@@ -8,6 +8,7 @@ declare -A archive_of=() # the archive whose files were fetched, by host
 set_up_empty_hosts() {
     local named_archive=$chosen_archive host empty scheduled pairs=()
     [[ $named_archive || -z $has_host_files ]] || named_archive=${1:-}
+    [[ -z $has_host_files ]] || show_changed_files "$1"
     review_empty_hosts
     ((${#empty[@]})) || refuse_unused_archive
     ((${#empty[@]})) || return 0
@@ -28,6 +29,41 @@ set_up_empty_hosts() {
     unfinished+=" If the files are wrong, name a different archive: its files will replace them."
     inspect
     show_data
+}
+
+# show_changed_files ARCHIVE is about the hosts that keep their files. Old data may need old keys. It waits only briefly for the storage.
+show_changed_files() {
+    local named_archive=$1 host compared=()
+    for host in "${usable[@]}"; do
+        [[ -z ${seen[$host,lacks]:-} ]] || continue
+        if (trap stop_jobs EXIT && fetch_host_files "$host" 10) &>/dev/null; then
+            compared+=("$host")
+        else
+            echo "The files of $host were not compared, because its archive is missing, or was not read within 10 s."
+        fi
+    done
+    list_changed_files "${compared[*]}" 'Contents differ|Size differs|Symlink differs|File type differs|Warning: Cannot stat' || return 0
+    echo "The restore does not change these files. The data may need an old one, such as Kubernetes' encryption key. To extract them, run:"
+    echo "  age --decrypt --identity KEY ARCHIVE | tar -xO files.tar.gz | tar -xz"
+}
+
+# list_changed_files HOSTS PATTERN prints the files that tar reports with one of these messages, and fails if there is none.
+list_changed_files() {
+    local host status=1 timeout=20
+    start_jobs "$1" compare_host_files "$2"
+    await_jobs "$timeout" "the comparison of the files"
+    for host in $1; do
+        ! is_among "$host" "${failed_hosts[@]}" || warn "The files of $host were not compared: $(last_error "$host")"
+        [[ -s $scratch/$host.out ]] || continue
+        warn "These files of $host differ from those in $(<"$scratch/$host.archive"):"$'\n'"$(sed 's/^/  /' "$scratch/$host.out")"
+        status=0
+    done
+    return "$status"
+}
+
+# shellcheck disable=SC2016 # the host expands it
+compare_host_files() {
+    as_root "$1" sh -c 'LC_ALL=C tar -dzf - -C / 2>&1 | sed -En "s,^(tar: )?\.(/.*): ($0).*,\2,p"' "$2" <"$scratch/$1.files.tar.gz"
 }
 
 # refuse_unused_archive accepts the repetition of an interrupted run, which has installed the files already.
@@ -62,6 +98,7 @@ review_empty_hosts() {
         [[ ${archive_of[$host]:-} ]] || fetch_host_files "$host"
         [[ -z ${seen[$host,address_doubt]:-} ]] || warn "$host: ${seen[$host,address_doubt]}"
     done
+    list_changed_files "${empty[*]}" 'Contents differ|Size differs|Symlink differs' || true
     confirm_losses_first
     claim "${involved[@]}"
     choose_scheduled_hosts
@@ -144,7 +181,7 @@ choose_scheduled_hosts() {
         say "The backup job will be scheduled on ${scheduled[*]}, with the destination and the credentials in the archives. To prevent that, pass --no-backup-job."
 }
 
-# fetch_host_files HOST reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
+# fetch_host_files HOST [SECONDS] reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
 # so the errors about the missing rest do not matter if the files are complete.
 fetch_host_files() {
     local archive files=$scratch/$1.files.tar.gz
@@ -152,7 +189,7 @@ fetch_host_files() {
     echo "$1 gets its settings and certificates from $archive."
     command -v age >/dev/null || die "$archive is encrypted with age, which this machine lacks"
     find_key || die "$archive is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
-    fetch_beginning "$archive" $((16 << 20))
+    timeout=${2:-$timeout} fetch_beginning "$archive" $((16 << 20))
     run_age "$scratch/beginning" "$scratch/beginning.tar" 2>"$scratch/age.errors" || true
     tar -xOf - files.tar.gz <"$scratch/beginning.tar" >"$files" 2>/dev/null || true
     if [[ ! -s $files ]] || ! gzip -t "$files" 2>/dev/null; then
@@ -160,6 +197,7 @@ fetch_host_files() {
         die "$archive is damaged or unreadable, or needs a different key. Move it away, or name an earlier one. Nothing was changed."
     fi
     archive_of[$1]=$archive
+    echo "$archive" >"$scratch/$1.archive" # it may run in a subshell
 }
 
 refuse_without_archive() {

@@ -1,20 +1,26 @@
-# What --check says about the job of backup.sh. No recovery depends on it.
+# What --check says about the job of backup.sh, and the backup with which a recovery ends. No recovery depends on either.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_backup_job() {
     [[ $backups_use_age ]] || return 0
+    search_destinations
     ((${#usable[@]} == 0)) || check_last_backups
     check_private_key
+    check_newest_archive
     echo
 }
 
-# check_last_backups requires one host whose job works. It does not touch the storage, which may hang in an outage.
+# check_last_backups requires one host whose job works.
 check_last_backups() {
     local host fault working='' faults=() timeout=30
     try_step "${usable[*]}" report_backup_job || true
     for host in "${usable[@]}"; do
-        echo "$host: last backup: ${seen[$host,last_backup]:-none is known}"
         fault=$(describe_job_fault "$host")
+        if [[ ${last_saved[$host]:-} && -z $(path_of "${last_saved[$host]}" "${destinations[@]}") ]]; then
+            fault=${fault:-"its last archive is gone, or cannot be listed: check the storage, and run 'systemctl start etcd-backup'"}
+        else
+            echo "$host: last backup: ${seen[$host,last_backup]:-none is known}"
+        fi
         if [[ $fault ]]; then faults+=("$host: $fault"); else working=yes; fi
     done
 
@@ -52,10 +58,10 @@ describe_job_fault() {
 check_private_key() {
     local host opened=() closed=()
     if ! command -v age >/dev/null; then
-        echo "The private key was not tried, because age is missing."
+        echo "The private key was not tried, and no archive was opened, because age is missing."
         return
-    elif [[ -z $is_key_chosen ]] && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; then
-        echo "The private key was not tried, because $age_identity is missing or protected. To try it, pass --age-identity FILE."
+    elif ((${#chosen_keys[@]} == 0)) && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; then
+        echo "The private key was not tried, and no archive was opened, because $age_identity is missing or protected: pass --age-identity FILE."
         return
     elif ! find_key; then
         problems+=("the private key $age_identity is missing")
@@ -68,10 +74,41 @@ check_private_key() {
     done
     ((${#opened[@]} == 0)) || echo "The private key $age_identity fits the public keys of ${opened[*]}."
     ((${#closed[@]} == 0)) || problems+=("$age_identity does not open the backups of ${closed[*]}: find the right key, or run install-backup.sh with yours")
-    ((${#opened[@]} + ${#closed[@]})) || echo "The private key was not tried, because no host has reported its public keys."
 }
 
 opens_backups_of() {
     tr ' ' '\n' <<<"${seen[$1,public_keys]}" >"$scratch/recipients"
     age --recipients-file "$scratch/recipients" <<<test >"$scratch/test.age" && run_age "$scratch/test.age" /dev/null 2>/dev/null
+}
+
+# check_newest_archive reads all of it, as a restore would. It prefers the hosts' cluster to a copy that writes to the same place.
+check_newest_archive() {
+    local own archive counts_keys key_prefix=no-key-is-counted
+    own=$(cluster_id_of "${serving[0]:-$newest}")
+    index_archives "${destinations[@]}"
+    archive=$(path_of "${last_archive[${own:-$newest_cluster}]:-$newest_archive}" "${destinations[@]}")
+    if [[ -z $newest_archive ]]; then
+        problems+=("${destinations[0]:-the destination in backup.conf} has no archive, or cannot be listed: check the storage and your access")
+        return
+    elif [[ $own && $newest_cluster != none && -z ${last_archive[$own]:-} ]]; then
+        problems+=("no archive has this cluster's ID, so the newest may have other data: run 'systemctl start etcd-backup' on each host")
+    fi
+    if [[ -z $has_found_keys ]] || ((${#serving[@]} < ${#hosts[@]})); then # in an outage, the advice must not wait for a download
+        echo "The newest archive is $archive. It was not opened."
+        return
+    fi
+    echo "Opening the newest archive, $archive."
+    counts_keys=$(command -v perl) || true
+    try_backup "$archive"
+    if [[ $backup_error ]]; then problems+=("the newest archive cannot be restored: $backup_error"); else echo "Its snapshot is complete."; fi
+}
+
+# take_backup ends a recovery. Until then, the newest backup may have the data that was given up.
+take_backup() {
+    local host
+    [[ $backups_use_age$has_host_files$chosen_archive && -z $omits_backup_job ]] || return 0
+    echo "The recovery is finished. Taking a backup on ${verified[*]}."
+    try_step "${verified[*]}" run_backup_job || show_errors
+    for host in "${verified[@]}"; do is_among "$host" "${failed_hosts[@]}" || echo "$host: saved ${seen[$host,saved_as]:-}"; done
+    ((${#failed_hosts[@]} == 0)) || warn "The backup has failed on ${failed_hosts[*]}. Fix that, and run there: systemctl start etcd-backup"
 }

@@ -21,6 +21,9 @@ overlap() {
 # host_files_path prints the directory in which a host keeps the files of its archive, until they are installed.
 host_files_path() { echo "/run/etcd-recovery-$run_id"; }
 
+# flush FILE... Without -d, the sync of uutils waits for all file systems, and reports no error. GNU's has that option since 8.24.
+flush() { sync -d "$@" || { [[ $(sync --help) != *--data* ]] && sync; }; }
+
 mebibytes() { echo $((($1 + 1048575) / 1048576)); }
 
 # read_fact NAME HOST sets fact. A plain value overrides an array, and a new host has the facts of the one that it replaces.

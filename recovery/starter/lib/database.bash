@@ -116,16 +116,19 @@ list_entries() {
 # read_numbers OFFSET COUNT reads integers of 32 bits.
 read_numbers() {
     # shellcheck disable=SC2207 # od prints only numbers
-    numbers=($(exec od -An -v -tu4 -j "$1" -N $((4 * $2)) "$database" 2>/dev/null))
+    numbers=($(bytes_at "$1" $((4 * $2)) | od -An -v -tu4))
     ((${#numbers[@]} == $2))
 }
 
 # revision_at OFFSET. A revision is stored as eight bytes, the highest first, and an underscore.
 revision_at() {
     local hex
-    hex=$(exec od -An -v -tx1 -j "$1" -N 9 "$database" 2>/dev/null)
+    hex=$(bytes_at "$1" 9 | od -An -v -tx1)
     [[ ${hex//[[:space:]]/} =~ ^([0-7][0-9a-f]{15})5f$ ]] && echo $((16#${BASH_REMATCH[1]}))
 }
 
 # text_at OFFSET SIZE
-text_at() { dd if="$database" bs=1 skip="$1" count=$(($2 < 4096 ? $2 : 4096)) 2>/dev/null | LC_ALL=C tr -cd '[:print:]'; }
+text_at() { bytes_at "$1" $(($2 < 4096 ? $2 : 4096)) | LC_ALL=C tr -cd '[:print:]'; }
+
+# bytes_at OFFSET SIZE. The od of uutils would read all that it skips.
+bytes_at() { dd if="$database" bs=1 skip="$1" count="$2" 2>/dev/null; }

@@ -106,7 +106,7 @@ verify_replacement() {
     for host in "${targets[@]}"; do
         echo "$host has rejoined. Its old data and settings are in ${seen[$host,data_dir]}/before-*."
     done
-    ((${#without[@]} + ${#moved[@]} == 0)) || echo "The members have changed. Update your clients, your backup job, and the facts."
+    ((${#without[@]} + ${#moved[@]} == 0)) || echo "The members have changed, so update your clients. $(how_to_update "${!predecessor[@]}")"
     if ((${#targets[@]})) && [[ ${seen[$contact,version]} =~ ^3\.5\.1?[0-9]$ ]]; then # etcd-io/etcd 19563
         warn "etcd before 3.5.20 does not store a promotion in its database. Upgrade to the latest 3.5 before you upgrade to 3.6."
     fi

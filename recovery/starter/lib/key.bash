@@ -1,24 +1,34 @@
-# The private key of the backups.
+# The private keys of the backups. After a change of the key, the older backups need the old one.
 # shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
-age_identity=~/etcd-backup.key
-is_key_chosen=''
-piped_key=''
+age_identity=~/etcd-backup.key # or the chosen ones, for messages
+chosen_keys=() key_options=() piped_keys='' has_found_keys=''
 
 # choose_key FILE. A shell does not expand ~ in --age-identity=~/FILE.
-choose_key() { age_identity=${1/#\~\//$HOME/} is_key_chosen=yes; }
+choose_key() { chosen_keys+=("${1/#\~\//$HOME/}") && age_identity=${chosen_keys[*]}; }
 
-# find_key fails if there is none. A pipe, as from a password manager, can be read only once.
+# find_key fails if one is missing, and leaves its name in age_identity. A pipe, as from a password manager, can be read only once.
 find_key() {
-    [[ -z $piped_key && ! -f $age_identity ]] || return 0
-    [[ -p $age_identity ]] && piped_key=$(<"$age_identity") && [[ $piped_key ]]
+    local file text
+    [[ -z $has_found_keys ]] || return 0
+    for file in "${chosen_keys[@]:-$age_identity}"; do
+        if [[ -f $file ]]; then
+            key_options+=(--identity "$file")
+        elif [[ -p $file ]] && text=$(<"$file") && [[ $text ]]; then
+            piped_keys+=$text$'\n'
+        else
+            age_identity=$file
+            return 1
+        fi
+    done
+    has_found_keys=yes
 }
 
 # run_age INPUT OUTPUT follows find_key.
 run_age() {
-    if [[ $piped_key ]]; then
-        run_here "$1" "$2" age --decrypt --identity <(printf '%s\n' "$piped_key")
+    if [[ $piped_keys ]]; then
+        run_here "$1" "$2" age --decrypt "${key_options[@]}" --identity <(printf %s "$piped_keys")
     else
-        run_here "$1" "$2" age --decrypt --identity "$age_identity"
+        run_here "$1" "$2" age --decrypt "${key_options[@]}"
     fi
 }

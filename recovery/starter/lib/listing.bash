@@ -5,7 +5,7 @@
 
 # list_backups [DIRECTORY | FILE...] is the whole script with --list.
 list_backups() {
-    local backups backup counts_keys=yes last='' has_keys=''
+    local backups backup counts_keys=yes last='' has_keys='' skipped=0
     ((${#without[@]} == 0)) || usage_error "--list cannot be used with --without"
     find_backups "$@"
     prepare_listing
@@ -16,7 +16,11 @@ list_backups() {
     show_backup_row "TIME (UTC)" REVISION KEYS ADDED CHANGED DELETED BACKUP
     for backup in "${backups[@]}"; do
         try_backup "$backup"
-        [[ -e $scratch/older.facts ]] || continue
+        if [[ $backup_error ]]; then
+            warn "Skipped $backup: $backup_error"
+            skipped=$((skipped + 1))
+            continue
+        fi
         [[ -z $last ]] || show_backup_above "$last" "$backup"
         [[ ! -s $scratch/older.keys ]] || has_keys=yes
         mv "$scratch/older.facts" "$scratch/newer.facts"
@@ -27,7 +31,11 @@ list_backups() {
     show_backup "$last"
 
     echo
-    [[ -z $key_prefix || -z $counts_keys || $has_keys ]] || warn "None of these backups has a key that begins with $key_prefix. Check its spelling."
+    if ((skipped)); then
+        warn "$skipped of ${#backups[@]} backups could not be read, and may have the keys that you need."
+    elif [[ $key_prefix && $counts_keys && -z $has_keys ]]; then
+        warn "None of these backups has a key that begins with $key_prefix. Check its spelling."
+    fi
     echo "Choose the newest backup from before the damage. To go back to it, run: ${0##*/} --roll-back BACKUP"
 }
 
@@ -105,13 +113,14 @@ prepare_listing() {
     fi
 }
 
-# try_backup NAME writes $scratch/older.facts and older.keys, or warns. In a condition, bash would ignore the errors of read_backup.
+# try_backup NAME writes $scratch/older.facts and older.keys, or sets backup_error. In a condition, bash would ignore the errors.
 try_backup() {
     set +e
     read_backup "$1" >/dev/null 2>"$scratch/backup.errors"
     set -e
     discard_download
-    [[ -e $scratch/older.facts ]] || warn "Skipped $1: $(tail -n 1 "$scratch/backup.errors" | sed 's/^error: //')"
+    backup_error=$(tail -n 1 "$scratch/backup.errors" | sed 's/^error: //')
+    if [[ -e $scratch/older.facts ]]; then backup_error=''; else backup_error=${backup_error:-it cannot be read}; fi
 }
 
 read_backup() (

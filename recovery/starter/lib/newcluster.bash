@@ -166,8 +166,7 @@ verify_new_cluster() {
     verify "$restored_revision" "${seen[${hosts[0]},member_ids]}" "${hosts[@]}"
     echo "etcd is healthy. Any old data is in ${seen[${hosts[0]},data_dir]}/before-*, and --undo goes back to it."
     show_undo_command
-    [[ -z $rolls_back ]] || echo "Take a backup now, because the newest one may have the damage."
-    ((${#left_out[@]} == 0)) || echo "Keep ${left_out[*]} fenced. To add a host when it has been repaired or replaced, run replace-member.sh."
+    ((${#left_out[@]} == 0)) || echo "Keep ${left_out[*]} fenced. After a repair or a replacement, run: replace-member.sh $(with_commas "${left_out[@]}")"
     finish
 }
 

@@ -87,7 +87,8 @@ decrypt() {
     run_age "$snapshot" "$scratch/.plaintext" || status=$?
     wait "$reader" || status=$?
     ((status == 0)) ||
-        die "cannot decrypt $1 into ${scratch%/*}: it is damaged, $age_identity is the wrong key, or the disk is full. Nothing was changed."
+        die "cannot decrypt $1 into ${scratch%/*}: it is damaged, the disk is full, or $age_identity is the wrong key." \
+            "A backup from before a change of the key needs the old one as --age-identity. Nothing was changed."
     if [[ -d $scratch/.archive ]]; then use_extracted_snapshot "$1"; else replace_snapshot "$scratch/.decrypted"; fi
 }
 

@@ -67,7 +67,7 @@ verify() {
     verified=("${@:3}")
 }
 
-# finish starts the clients that a run has stopped, and closes the records of the hosts that were verified.
+# finish starts the clients that a run has stopped, closes the records of the hosts that were verified, and takes a backup.
 finish() {
     local host
     unfinished="etcd is healthy."
@@ -80,4 +80,5 @@ finish() {
     for host in "${verified[@]}"; do unset 'claimed[$host]'; done
     unfinished=''
     [[ $clients != stopped ]] || echo "Now start or restart etcd's clients."
+    take_backup
 }

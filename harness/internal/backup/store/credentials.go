@@ -68,7 +68,8 @@ func (k *known) retrieve(ctx context.Context) (credentials.Value, error) {
 	case errors.Is(err, errNoMetadata) && k.profile.shared.CredentialSource != "":
 		err = hint.Add(fmt.Errorf("the profile %q needs Ec2InstanceMetadata, but %w", name, errNoMetadata), hintExport)
 	case errors.Is(err, errNoMetadata), errors.As(err, new(*awscredentials.StaticCredentialsEmptyError)):
-		err = hint.Add(fmt.Errorf("found no credentials in the environment, and no usable credentials in the AWS profile %q", name), hintCredentials)
+		err = hint.Add(fmt.Errorf("found no credentials in the environment, and no usable credentials in the AWS profile %q", name),
+			hintCredentials+"; for an instance's role, "+hintExport)
 	case k.profile.shared.SSORoleName != "":
 		err = hint.Add(fmt.Errorf("the SSO session of the profile %q returned no credentials", name), "run `aws sso login`, or "+hintProfile)
 	default:

@@ -40,7 +40,7 @@ const (
 
 // templateVersion is recorded in each file. Raise it when a change to the bash is a reason for users to update.
 // Scripts without a version count as version 1.
-const templateVersion = 4
+const templateVersion = 5
 
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }

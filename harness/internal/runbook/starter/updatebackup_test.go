@@ -153,15 +153,11 @@ func TestInstallRefusesWhatWouldBreakAJob(t *testing.T) {
 
 	const settings = "destination=/mnt/ours\npublic_keys=age1ours\n"
 	u.Expect(install(settings, ".")).To(ContainSubstring("c is unreachable: ssh was called"))
-	const moreArchives = "sets keep, but not keep_days"
-	u.Expect(install(settings+"keep=4\n", ".")).To(And(ContainSubstring(moreArchives), ContainSubstring("never removes")))
-	for _, retention := range []string{"# keep=4\n", "keep=all\n", "keep=4 keep_days=1\n"} {
-		u.Expect(install(settings+retention, ".")).NotTo(ContainSubstring(moreArchives))
-	}
 	u.Expect(install("destination=\npublic_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
 	u.Expect(install("destination=/mnt/ours\n# public_keys=age1ours\n", ".")).To(refusal("set destination and public_keys"))
 	u.Expect(install(settings+"# AGE-SECRET-KEY-1\n", ".")).To(refusal("has a private key"))
 	u.Expect(install(settings, "--age-identity", "absent", ".")).To(refusal("absent is missing"))
+	u.Expect(install(settings)).To(refusal("name the cluster's directory"))
 	u.Expect(install(settings, "elsewhere")).To(refusal("name the cluster's directory"))
 	u.Expect(install(settings, ".", "d")).To(refusal("d is not one of a b c"))
 	u.edit(jobFacts, `\z`, "ETCDCTL_USER=root:REDACTED\n")

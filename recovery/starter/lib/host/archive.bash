@@ -27,8 +27,7 @@ install_host_files() {
         enable_unit kubelet || echo "WARNING: the kubelet cannot be enabled, so the API server will not start"
     fi
     if is_among "$host" "$scheduled"; then
-        systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: install it again"
-        echo "When etcd serves, check that backups work: systemctl start etcd-backup"
+        systemctl enable --quiet --now etcd-backup.timer || echo "WARNING: the backup job is not scheduled: run install-backup.sh"
     else
         systemctl disable --quiet --now etcd-backup.timer 2>/dev/null || true # the machine may have come with one
         echo "The backup job was NOT installed. If this host needs backups, run install-backup.sh when etcd serves."
@@ -71,11 +70,10 @@ install_path() {
     if [[ -d $saved && ! -L $saved ]]; then
         rm -f "$1"
         mkdir -p "$hidden.new"
-        chown --reference "$saved" "$hidden.new"
-        chmod --reference "$saved" "$hidden.new"
+        tar --acls -cf - --no-recursion -C "$saved" . | tar --acls -xpf - -C "$hidden.new" # its owner, its mode and its ACL
     else
         cp --no-dereference --remove-destination --preserve=mode,ownership,timestamps -T "$saved" "$hidden.new"
-        [[ -L $saved ]] || sync "$hidden.new"
+        [[ -L $saved ]] || flush "$hidden.new"
     fi
     mv -T "$hidden.new" "$1"
     ! command -v restorecon >/dev/null || restorecon "$1" || true # SELinux labels a file by its first name

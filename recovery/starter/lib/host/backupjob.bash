@@ -76,7 +76,7 @@ install_backup_job() {
     for path in "${paths[@]}"; do
         install -D -m 644 "$new_job/${path##*/}" "$path.new"
         [[ ! -e $path ]] || chmod --reference "$path" "$path.new"
-        sync "$path.new"
+        flush "$path.new"
     done
     {
         flock 9
@@ -84,10 +84,20 @@ install_backup_job() {
         systemctl daemon-reload
     } 9>/run/etcd-backup.lock
 
-    if ! systemctl start etcd-backup.service; then
+    start_backup_job
+    systemctl enable --quiet --now etcd-backup.timer
+}
+
+run_backup_job() {
+    systemctl is-enabled --quiet etcd-backup.timer 2>/dev/null || die "the backup job is missing or disabled: run install-backup.sh"
+    start_backup_job
+}
+
+# start_backup_job does not join a run that has begun earlier, because that may have other data.
+start_backup_job() {
+    if ! systemctl restart etcd-backup.service; then
         journalctl --unit etcd-backup.service --lines 8 --output cat --no-pager >&2
         return 1
     fi
-    systemctl enable --quiet --now etcd-backup.timer
-    echo "saved_as $(</var/lib/etcd-backup.last)"
+    echo "saved_as $(cat /var/lib/etcd-backup.last 2>/dev/null)"
 }

@@ -40,7 +40,7 @@ stage_data() {
         die "cannot restore the snapshot: $(grep -Em 1 '^(Error|panic|fatal)' <<<"$output" || tail -n 3 <<<"$output")"
     chown -R "${owner:---reference=$data_dir/}" "$work/new/member"
     mv -T "$work/new/member" "$data_dir/.staging/member"
-    sync "$data_dir/.staging"
+    flush "$data_dir/.staging"
     echo "$output" >&2
 }
 
@@ -64,11 +64,11 @@ swap_data() {
     if [[ $wal_dir ]]; then
         mkdir -p "$wal_dir"
         cp -a "$staged/wal/." "$wal_dir/"
-        sync "$wal_dir" "$wal_dir"/*.wal
+        flush "$wal_dir" "$wal_dir"/*.wal
     fi
     mv -T "$staged" "$data_dir/member"
     [[ -z $wal_dir ]] || rm -r "$data_dir/member/wal"
-    sync "$data_dir" "$data_dir/.staging"
+    flush "$data_dir" "$data_dir/.staging"
     report_record | grep ^record_replaced_ || true
 }
 
@@ -94,7 +94,7 @@ remove_bump() {
 }
 
 move_data_aside() {
-    local aside=$data_dir/before-$stamp logs
+    local aside=$data_dir/before-$stamp logs copies
     is_start_blocked || die "$data_dir/proxy has been removed, so etcd may have run since it was stopped"
     require_closed_database
     install -d -m 700 "$aside"
@@ -104,7 +104,8 @@ move_data_aside() {
         logs=("$wal_dir/" -maxdepth 1 -type f -name '*.wal')
         # mv would delete a file from another disk before its copy is synced.
         find "${logs[@]}" -exec ln -t "$aside/member/wal" {} + 2>/dev/null || find "${logs[@]}" -exec cp -pt "$aside/member/wal" {} +
-        find "$aside/member/wal" -exec sync "$data_dir" "$aside" "$aside/member" {} +
+        mapfile -t copies < <(find "$aside/member/wal")
+        flush "$data_dir" "$aside" "$aside/member" "${copies[@]}"
         find "${logs[@]}" -delete
     fi
     rmdir --ignore-fail-on-non-empty "$aside"

@@ -9,7 +9,7 @@ check_host_files() {
     local files file path
     unpacked=$(host_files_path)/root
     mkdir "$unpacked"
-    tar -xzpf "$unpacked/../files.tar.gz" -C "$unpacked"
+    tar --acls -xzpf "$unpacked/../files.tar.gz" -C "$unpacked"
     set +e +o pipefail
 
     while IFS='' read -rd '' path; do

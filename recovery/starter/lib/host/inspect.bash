@@ -46,7 +46,7 @@ nearest_directory() { if [[ -d $1 ]]; then echo "$1/"; else nearest_directory "$
 disk() {
     local path=$2 table
     [[ -d $path ]] || path=$(nearest_directory "$path")
-    table=$(df -m --output="$1" "$path/") && echo "${table#*$'\n'}"
+    table=$(df -B 1M --output="$1" "$path/") && echo "${table#*$'\n'}"
 }
 
 used_mib() {

@@ -55,7 +55,7 @@ edit_settings() {
     install -d -m 700 "$aside"
     [[ -e $aside/${1##*/} ]] || install -m 600 -t "$aside" "$1"
     sed -E --in-place --follow-symlinks "$2" "$1"
-    sync "$1" "${1%/*}"
+    flush "$1" "${1%/*}"
 }
 
 # list_members prints "ID, STATUS, NAME, PEER_URL, CLIENT_URLS, IS_LEARNER" for each member.

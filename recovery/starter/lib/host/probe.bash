@@ -49,7 +49,10 @@ observe() {
         503) state=no-quorum ;;
         "curl error 28") ! is_database_open || state=no-answer ;;
         "curl error 7") ! is_database_open || state=unknown conflict="etcd runs here, but not at $endpoint: correct client_url" ;;
-        *) state=unknown conflict="cannot tell whether etcd serves at $endpoint ($result): check client_url and the certificates" ;;
+        *)
+            [[ $result != curl* ]] || result=$(ask /health --show-error --max-time 2 2>&1 >/dev/null | head -n 1) || true
+            state=unknown conflict="cannot tell whether etcd serves at $endpoint (${result:-no answer}): check client_url and the certificates"
+            ;;
     esac
     if [[ $result == [25]0[03] ]] && ! is_database_open; then
         other_data=yes conflict="etcd answers at $endpoint, but does not use the data in $data_dir: correct data_dir"
@@ -120,7 +123,7 @@ try_write() {
     local output='' key=etcd-recovery
     find_endpoint
     if [[ -z $auth ]]; then
-        output=$(ask /v3/kv/txn --data "{\"failure\":[{\"request_put\":{\"key\":\"$(printf %s "$key" | base64)\"}}]}") || true
+        output=$(ask /v3/kv/txn --show-error --data "{\"failure\":[{\"request_put\":{\"key\":\"$(printf %s "$key" | base64)\"}}]}" 2>&1) || true
         [[ ! $output =~ \"succeeded\":\ *true ]] || return 0
     fi
 

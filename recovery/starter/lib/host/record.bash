@@ -56,7 +56,7 @@ replace_record() {
             rm -f "$file"
         fi
     } 9<"$data_dir"
-    sync "$data_dir"
+    flush "$data_dir"
 }
 
 update_record() { replace_record "$run_id" "$@"; }

@@ -10,7 +10,7 @@ is_start_blocked() { [[ -f $data_dir/proxy ]]; }
 block_start() {
     enter_phase "$@"
     echo "This file keeps etcd from starting during a recovery. See .recovery, or run the script with --check." >"$data_dir/proxy"
-    sync "$data_dir/proxy" "$data_dir"
+    flush "$data_dir/proxy" "$data_dir"
 }
 
 # stop_etcd reports the final revision.
@@ -30,7 +30,7 @@ require_closed_database() {
 start_etcd() {
     [[ -z $1 ]] || enter_phase "$1"
     rm -f "$data_dir/proxy"
-    sync "$data_dir"
+    flush "$data_dir"
     "start_$supervisor" >/dev/null
     if [[ $1 == starting || ($1 == joining && ${record[archive]}) ]]; then start_api_server; fi
 }

@@ -21,6 +21,6 @@ run 1 restore.sh --check
 says 'PROBLEM: m2: .*etcd-backup.service has failed' 'PROBLEM: m3: the backup job is not scheduled' 'no host has a working backup job'
 
 lose "$all"
-run 0 restore.sh /tmp/snapshot.db
-says 'was not compared, because .* is missing'
+answers='older yes' run 0 restore.sh /tmp/snapshot.db
+says 'has revision 4, and /tmp/snapshot.db only 3' 'The backup has failed on m2'
 is_recovered old

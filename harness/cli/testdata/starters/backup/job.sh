@@ -45,6 +45,17 @@ at m1 'rm /mnt/small/filler'
 printf '%s\n' '#!/bin/bash' 'etcdctl "$@" && [[ $* == *snapshot* ]] || exit 0' 'echo flipped | dd of="${!#}" bs=1 seek=9000 conv=notrunc' | ssh root@m1 'cat >/srv/flip; chmod +x /srv/flip'
 refuses 'does not match its checksum' etcdctl=/srv/flip
 
+# A member whose disk has damaged a page sends a snapshot with a correct checksum.
+ssh root@m1 'cat >/srv/damage; chmod +x /srv/damage' <<'END'
+#!/bin/bash
+etcdctl "$@" && [[ $* == *snapshot* ]] || exit 0
+file=${!#}
+truncate -s -32 "$file"
+for at in $(grep -abo key-1 "$file" | cut -d : -f 1); do dd if=/dev/zero of="$file" bs=4096 seek=$((at / 4096)) count=1 conv=notrunc; done
+printf %b "$(sha256sum <"$file" | cut -c 1-64 | sed 's/../\\x&/g')" >>"$file"
+END
+refuses 'the snapshot cannot be read' etcdctl=/srv/damage
+
 backup 1 'extra_files=(/absent)'
 says 'Saved revision 4' 'the backup lacks /absent'
 backup 0 keep=all

@@ -17,6 +17,6 @@ says 'm1: the etcd that runs here may have data.* stop it'
 lose m1
 
 answers='yes yes' run 1 restore.sh "$older"
-says "$(newest m3) is a later backup" 'Type older'
+says "$(newest m3) has revision 5" 'Type older'
 answers='yes yes' run 0 restore.sh "m1:$(newest m1)"
 is_recovered newer

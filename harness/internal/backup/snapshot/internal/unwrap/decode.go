@@ -140,7 +140,8 @@ func readKeys(path string) ([]age.Identity, error) {
 	if path == "" {
 		return nil, nil
 	}
-	const advice = "pass the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'"
+	const advice = "pass the file that age-keygen wrote; for SSH keys and plugins use --decrypt-command 'age -d -i FILE'; " +
+		"first decrypt a key that has a passphrase, with `age -d -o KEY FILE`"
 	if err := secretpath.Check("age-identity", path); err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
