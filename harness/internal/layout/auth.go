@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -18,8 +19,22 @@ type Auth struct {
 	Applications  map[string]string // the passwords in the applications' settings, by user
 }
 
+// Users returns the password of each user that a drill creates. A placeholder in an application's settings wins over Passwords,
+// because the application will send it. The operator's user keeps its password.
+func (a *Auth) Users() map[string]string {
+	users := map[string]string{}
+	maps.Copy(users, a.Passwords)
+	operator, _ := a.Operator()
+	for user, sent := range a.Applications {
+		if users[user] == "" || (sent == password.Redacted && user != operator) {
+			users[user] = sent
+		}
+	}
+	return users
+}
+
 // Operator returns the user and the password of the runbooks and the backup job: root, or else a user that is no application's.
-func (a *Auth) Operator() (user, password string) {
+func (a *Auth) Operator() (user, secret string) {
 	all := slices.Sorted(maps.Keys(a.Passwords))
 	own := slices.DeleteFunc(slices.Clone(all), func(user string) bool { return a.Applications[user] != "" })
 	user = cmp.Or(append(own, all...)...)
@@ -59,6 +74,10 @@ func (c *Cluster) readAuth(given settings, first *node) error {
 		for _, p := range m.PatroniNodes() {
 			if p.EtcdUser != "" && p.EtcdPassword != "" {
 				c.Auth.Applications[p.EtcdUser] = p.EtcdPassword
+			}
+			if known := c.Auth.Users()[p.EtcdUser]; known != p.EtcdPassword {
+				c.Notes = append(c.Notes, fmt.Sprintf("etcd will refuse Patroni on %s: give the user %s the same password in its settings and in %s",
+					m.Hostname, p.EtcdUser, settingsFile))
 			}
 		}
 	}

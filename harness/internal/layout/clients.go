@@ -29,6 +29,7 @@ type Certificate struct {
 	Cert, Key  string
 	CommonName string `yaml:"common-name"`
 	Refused    bool   `yaml:"refused,omitempty"` // etcd ends the TLS handshake
+	Private    bool   `yaml:"private,omitempty"` // only root and etcd's user may read the key
 	IsAssumed  bool   `yaml:"-"`                 // cluster.yaml does not describe it
 }
 
@@ -77,14 +78,15 @@ func assignCertificates(members, others []*Member, given settings) {
 	var used []ClientFiles // the entries of client-certificates that an application uses
 	for _, m := range slices.Concat(members, others) {
 		m.Certificates = slices.Clone(given.Hosts[m.Hostname].Certificates)
-		for _, p := range m.PatroniNodes() {
+		patronis := m.PatroniNodes()
+		for _, p := range patronis {
 			m.assumeCertificate(p.TLS, given)
 		}
 		isOther := slices.Contains(others, m)
 		for _, entry := range given.Clients {
 			files := entry.On(m.Hostname)
-			isUsed := m.hasCertificate(files.ClientKey) || (isOther && m.mentions(files.ClientCert))
-			if isUsed {
+			isPatronis := slices.ContainsFunc(patronis, func(p PatroniNode) bool { return p.TLS.ClientCert == files.ClientCert })
+			if isPatronis || (isOther && (m.hasCertificate(files.ClientKey) || m.mentions(files.ClientCert))) {
 				used = append(used, entry)
 			}
 			if isOther && given.Auth != CertificateAuth { // otherwise the host's name is its user

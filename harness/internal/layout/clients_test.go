@@ -83,3 +83,16 @@ func TestPatroniGetsItsCertificateAndItsUser(t *testing.T) {
 		g.Expect(user).To(Equal("rescue"))
 	}
 }
+
+func TestAnEditedPasswordDoesNotLockOutAnImportedPatroni(t *testing.T) {
+	for user, want := range map[string]string{"patroni": "REDACTED", "root": "made-up"} {
+		t.Chdir(t.TempDir())
+		settings := strings.NewReplacer("its-own", "REDACTED", "username: patroni", "username: "+user).Replace(patroniOn("pg", "/app"))
+		write(t, memberWithTLS+settings+"-- cluster.yaml --\npasswords: {root: made-up, patroni: made-up}\nhosts: {pg: {etcd: false, units: [patroni]}}\n")
+		c := load(t, "c", 0)
+
+		g := NewWithT(t)
+		g.Expect(c.Auth.Users()).To(HaveKeyWithValue(user, want))
+		g.Expect(strings.Contains(strings.Join(c.Notes, "\n"), "etcd will refuse Patroni on pg")).To(Equal(user == "root"))
+	}
+}

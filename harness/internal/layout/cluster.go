@@ -173,7 +173,7 @@ type Member struct {
 	ApplicationKeys []string
 	// OperatorTLS is the certificate with which the starter runbooks and their backup job connect on this member.
 	OperatorTLS harness.TLSFiles
-	// Certificates are those of the applications and jobs on this host. Every user may read their keys.
+	// Certificates are those of the applications and jobs on this host.
 	Certificates []Certificate
 	// Birth lists the settings ("name=value") to override for the cluster's first start. Files copied from a running cluster
 	// often cannot bootstrap a new one, because they tell etcd to join an existing cluster.

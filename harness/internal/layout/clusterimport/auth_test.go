@@ -198,3 +198,17 @@ func TestWithoutTheGatewayEtcdctlTellsAndFailuresShowTheirErrors(t *testing.T) {
 		"unread a: could not determine etcd's authentication: curl: (58)", "unread a: could not determine etcd's version: curl: (58)",
 		"differs a: etcd's programs")
 }
+
+func TestTheCertificateOfABackupJobIsRecorded(t *testing.T) {
+	e := startSecuredEtcd(t)
+	must(t, os.Mkdir("a/closed", 0o755))
+	e.issue("a/closed/backup", "root")
+	edit(t, "a/etc/cron.d/etcd", "", "@daily root etcdctl --cacert=/pki/ca.crt --cert /closed/backup.crt --key '/closed/backup.key' snapshot save /srv/etcd.db\n")
+
+	_, c := importBoth(t)
+	g := NewWithT(t)
+	g.Expect(c.Members[0].Certificates).To(ConsistOf(
+		layout.Certificate{CA: "/pki/ca.crt", Cert: "/closed/backup.crt", Key: "/closed/backup.key", CommonName: "root", Private: true}))
+	g.Expect(c.Members[0].OperatorTLS.ClientCert).To(Equal("/closed/backup.crt"), "the only one that logs in")
+	wantDiff(t, DiffOptions{})
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -24,15 +25,16 @@ func (n *node) findCertificates() {
 	n.patroniLogins = slices.DeleteFunc(host.PatroniNodes(), func(p layout.PatroniNode) bool { return p.Unsupported != "" })
 
 	all := slices.Clone(n.copied.Member.Certificates)
-	add := func(c harness.TLSFiles) {
-		all = append(all, layout.Certificate{CA: c.CA, Cert: c.ClientCert, Key: cmp.Or(c.ClientKey, c.ClientCert)})
+	add := func(c harness.TLSFiles, isPrivate bool) {
+		all = append(all, layout.Certificate{CA: c.CA, Cert: c.ClientCert, Key: cmp.Or(c.ClientKey, c.ClientCert), Private: isPrivate})
 	}
 	for _, p := range n.patroniLogins {
-		add(p.TLS)
+		add(p.TLS, false) // Patroni has its own user
 	}
 	for _, c := range n.certificatesInFiles() {
-		if !n.names(c.ClientKey) {
-			add(c)
+		if !n.names(c.ClientKey) && isPath(c.ClientKey) {
+			readable, _ := n.shell.try(listReadable, path.Dir(c.ClientKey))
+			add(c, !slices.Contains(strings.Split(readable.text(), "\n"), c.ClientKey))
 		}
 	}
 

@@ -81,6 +81,9 @@
       meaning: its private key
     - key: hosts.NAME.certificates.common-name
       meaning: the common name of the real certificate
+    - key: hosts.NAME.certificates.private
+      meaning: "`true` if only root and etcd's user may read the key. Otherwise every user may."
+      default: "`false`"
     - key: hosts.NAME.certificates.refused
       meaning: "`true` if your etcd refuses the certificate in the TLS handshake. The drill's etcd then does so too."
       default: "`false`"

@@ -26,8 +26,7 @@ func (p *Provider) chooseAdmins() {
 		delete(admins, "")
 	}
 	admins[site.Root] = rand.Text() // so that a wrong password gets etcd's usual answer
-	maps.Copy(admins, p.layout.Auth.Applications)
-	maps.Copy(admins, p.layout.Auth.Passwords)
+	maps.Copy(admins, p.layout.Auth.Users())
 	admins[site.OwnUser] = rand.Text()
 	p.site.Cluster.Admins = admins
 	p.maskAdmins()

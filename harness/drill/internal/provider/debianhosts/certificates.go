@@ -139,16 +139,20 @@ func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error
 }
 
 // placePair issues a certificate and writes it, its key and the CA certificate to the paths in places, which it returns. One
-// file may hold several of them. An application of the host gets its own certificate. Other key files for which private returns
-// true are readable only by their owner. The CA key is written next to the CA certificate, so that a runbook can issue
-// certificates. It must remain owned by root, so its path is not returned.
+// file may hold several of them. An application of the host gets its own certificate. Key files for which private returns
+// true are readable only by their owner, unless an application needs them.
+//
+// The CA key is written next to the CA certificate, so that a runbook can issue certificates. It must remain owned by root, so
+// its path is not returned.
 func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Member, names []string, places []harness.TLSFiles, private func(key string) bool) ([]string, error) {
 	ofHost, err := p.issueLike(layout.Certificate{CommonName: m.CommonName(names[0])}, h, m, names)
 	if err != nil {
 		return nil, err
 	}
 	ofApplications := map[string]pki.Pair{} // by the path of the key
+	shared := map[string]bool{}
 	for _, c := range p.layoutOf(h.Name()).Certificates {
+		shared[c.Key] = !c.Private
 		if ofApplications[c.Key], err = p.issueLike(c, h, m, names); err != nil {
 			return nil, err
 		}
@@ -184,7 +188,7 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	}
 	for path, content := range files {
 		mode := fs.FileMode(0o644)
-		if _, isReadable := ofApplications[path]; bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) && !isReadable {
+		if bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) && !shared[path] {
 			mode = 0o600
 		}
 		if err := h.Upload(ctx, path, mode, bytes.NewReader(content)); err != nil {

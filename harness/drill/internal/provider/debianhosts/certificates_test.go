@@ -15,7 +15,7 @@ func TestAnApplicationsCertificateIsLikeTheRealOne(t *testing.T) {
 		Host: "m1", Hostname: "db-1", ClientURL: "https://db-1:2379", TLS: harness.TLSFiles{CA: "/ca", Cert: "/server", Key: "/server.key"},
 		Certificates: []layout.Certificate{
 			{CA: "/app-ca", Cert: "/nameless", Key: "/nameless.key"},
-			{Cert: "/named", Key: "/named.key", CommonName: "shop"},
+			{Cert: "/named", Key: "/named.key", CommonName: "shop", Private: true},
 			{Cert: "/refused", Key: "/refused.key", Refused: true},
 		},
 	})
@@ -31,6 +31,6 @@ func TestAnApplicationsCertificateIsLikeTheRealOne(t *testing.T) {
 		g.Expect(isTrusted).To(Equal(file != "/refused"), file)
 	}
 	g.Expect(h.files["/app-ca"]).To(Equal(h.files["/ca"]))
-	g.Expect(h.private).To(ContainElement("/server.key"))
+	g.Expect(h.private).To(ContainElements("/server.key", "/named.key"))
 	g.Expect(h.private).NotTo(ContainElement("/nameless.key"))
 }
