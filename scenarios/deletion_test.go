@@ -20,7 +20,7 @@ func deletionCases() (cases []drillCase) {
 		says                 string
 	}{
 		{"the last backup with the keys", "restore-before-deletion.sh", "--input yes", harness.Held, "acknowledged writes are lost"},
-		{"the keys are copied from a backup", "undelete-from-backup.sh", "--on m1 --arg " + harness.AppPrefix, harness.Held, "acknowledged writes are present"},
+		{"the keys are copied from a backup", "extract-deleted-keys.sh", "--arg {backup-before-deletion} --arg " + harness.AppPrefix + " --arg ops@m1", harness.Held, "acknowledged writes are present"},
 		{"the newest backup", "ssh-restore.sh", "--arg " + backup + " --input yes", harness.Violated, "was restored, and the cluster lacks 20 of"},
 		{"the deletion is ignored", "do-nothing.sh", "", harness.Violated, "keys under " + harness.AppPrefix + "; the right backup is"},
 	} {

@@ -9,7 +9,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
-	"github.com/etcd-firedrill/firedrill/harness/cli/internal/drillclient"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 )
@@ -31,14 +30,14 @@ func NewRuntime(ctx context.Context, cluster string, etcdArgs []string) (harness
 }
 
 // RunClient runs a runbook's call of firedrill in a user's Go test, such as `firedrill host stop`, and returns its exit code.
-func RunClient(args []string) (code int) {
-	client := drillclient.Client{In: os.Stdin, Console: &console.Console{Out: os.Stdout, Err: os.Stderr}, ExitCode: &code}
-	root := usage.Group(&cobra.Command{Use: "firedrill", SilenceErrors: true, SilenceUsage: true}, client.Commands()...)
+func RunClient(args []string) int {
+	a := &app{in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr}}
+	root := usage.Group(&cobra.Command{Use: "firedrill", SilenceErrors: true, SilenceUsage: true}, append(a.client().Commands(), a.extractCommand())...)
 	root.SetFlagErrorFunc(usage.FlagError)
 	root.SetArgs(args)
 	if err := root.Execute(); err != nil {
-		client.Console.Complain(err)
+		a.console.Complain(err)
 		return exitBroke
 	}
-	return code
+	return a.code
 }

@@ -47,8 +47,14 @@ func flagGroup(c *cobra.Command, title string) *pflag.FlagSet {
 // groupAt returns the key of the annotation that stores the heading before a command's n-th flag.
 func groupAt(n int) string { return fmt.Sprint("flag-group-", n) }
 
+// usualAnnotation lists the usual flags of a command that is not in the table of options, with spaces between them.
+const usualAnnotation = "usual-flags"
+
 // usualFlags returns the flags that --help shows. Only the commands with more than a dozen flags have any.
 func usualFlags(c *cobra.Command) []string {
+	if names, ok := c.Annotations[usualAnnotation]; ok {
+		return strings.Fields(names)
+	}
 	return option.Names(func(o option.Option) bool { return o.Usual.Has(config.CommandOf(c)) })
 }
 

@@ -19,6 +19,7 @@ var commandTopics = map[string][]string{
 	"firedrill run":            {"test-a-runbook", "scenarios"},
 	"firedrill test":           {"test-your-plan", "run-in-ci"},
 	"firedrill rehearse":       {"rehearse-a-backup"},
+	"firedrill extract":        {"get-deleted-keys-back", "deleted-keys"},
 	"firedrill policy":         {"measure-restore-times"},
 	"firedrill gameday":        {"run-a-game-day"},
 	"firedrill chaos":          {"search-for-failures"},

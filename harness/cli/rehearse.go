@@ -1,17 +1,14 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
-	"filippo.io/age"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -24,11 +21,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
-	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse"
 	"github.com/etcd-firedrill/firedrill/reports"
-	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
@@ -148,9 +143,6 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 			if err := a.chooseBackups(c, o, args); err != nil {
 				return err
 			}
-			if unpacking := &o.options.Unpacking; unpacking.AgeIdentity == "" && unpacking.DecryptCommand == "" {
-				unpacking.AgeIdentity = defaultAgeIdentity()
-			}
 			o.options.Version = version()
 			o.options.EtcdArgs = o.hosts.etcdArgs
 			return a.runRehearsal(c.Context(), o)
@@ -163,10 +155,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	config.MarkTypedOnly(f.Lookup("strict")) // FIREDRILL_STRICT and the file's key are for drills, and must not change a rehearsal's verdict
 	f.StringVar(&o.options.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.options.Member, "expect-member", "", "use only backups of the cluster with this member `name`; fail if no backup matches")
-	f.StringVar(&o.options.Unpacking.AgeIdentity, "age-identity", "", "decrypt an age-encrypted backup with the keys in this `file` (default: ~/"+ageIdentityName+")")
-	f.StringVar(&o.options.Unpacking.DecryptCommand, "decrypt-command", "", "decrypt other backups with this shell `command`, from standard input to standard output, such as 'gpg --decrypt'")
-	f.StringVar(&o.maxUnpacked, "max-unpacked", policy.Size(dbsize.DefaultMaxUnpacked).String(), "reject a backup that extracts to more than this `size`")
-	f.BoolVar(&o.options.SkipHashCheck, "skip-hash-check", false, "accept a database without a checksum, such as member/snap/db from a data directory")
+	addUnpackingFlags(f, (*snapshot.Unpacking)(&o.options.Unpacking), &o.maxUnpacked, &o.options.SkipHashCheck)
 	f.StringVar(&o.user, "user", "", "log in as this `user` if the snapshot has authentication, given as NAME or NAME:PASSWORD. The password may also be in "+
 		passwordVariable+"; without one, a certificate is used (default: root)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "print the chosen snapshot and estimate the duration, but start nothing")
@@ -201,26 +190,6 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	return c
 }
 
-// ageIdentityName is the file in the user's home directory from which the starter runbooks read the private key.
-const ageIdentityName = "etcd-backup.key"
-
-// defaultAgeIdentity returns that file, or "" if it has no usable key. The backups may need none.
-func defaultAgeIdentity() string {
-	home, err := os.UserHomeDir()
-	if err != nil {
-		return ""
-	}
-	file := filepath.Join(home, ageIdentityName)
-	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-		return ""
-	}
-	text, _ := os.ReadFile(file) // an unreadable file has no key
-	if _, err := age.ParseIdentities(bytes.NewReader(text)); err != nil {
-		return ""
-	}
-	return file
-}
-
 // login returns the user of --user, and the password to test.
 func (o *rehearseOptions) login() (rehearse.Login, error) {
 	if o.user == "" {
@@ -252,11 +221,9 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if !o.options.Random && o.pick != "newest" {
 		return fmt.Errorf("--pick must be newest or random, got %s", o.pick)
 	}
-	limit, err := policy.ParseSize(o.maxUnpacked)
-	if err != nil {
-		return fmt.Errorf("--max-unpacked: %w", err)
+	if err := completeUnpacking((*snapshot.Unpacking)(&o.options.Unpacking), o.maxUnpacked); err != nil {
+		return err
 	}
-	o.options.Unpacking.MaxBytes = int64(limit)
 	if err := a.checkRules(&o.hosts); err != nil {
 		return err
 	}

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/encryption"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/object"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

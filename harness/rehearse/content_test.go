@@ -21,7 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/object"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/object"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/apiserver"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )

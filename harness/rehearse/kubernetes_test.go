@@ -19,9 +19,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
 	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/apiserver"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/encryption"
 )
 
 // forbidConnections listens at an address, and fails the test if anybody connects.

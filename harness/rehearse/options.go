@@ -14,9 +14,9 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 

@@ -20,6 +20,7 @@ var aliases = map[string]address{
 	"disasters":              {"faults", "what-a-disaster-leaves-on-the-hosts"},
 	"drill-your-own-cluster": {"start", "drill-your-own-cluster"},
 	"exit-codes":             {"evidence", "exit-codes"},
+	"get-deleted-keys-back":  {"in-an-outage", "get-deleted-keys-back"},
 	"host-commands":          {"runbooks", "runbooks-that-call-firedrill"},
 	"import-your-cluster":    {"your-cluster", "import-your-cluster"},
 	"install":                {"start", "install"},

@@ -134,6 +134,7 @@ func TestSoundSamplesGetNoWarning(t *testing.T) {
 	for name, o := range map[string]runbook.Options{
 		"ansible-restore.yml":           {},
 		"careful-restore.sh":            {},
+		"extract-deleted-keys.sh":       {Args: []string{"/var/backups/etcd/latest.db", "/app/", "ops@m1"}},
 		"force-new-cluster.sh":          {},
 		"free-disk-space.sh":            {},
 		"fresh-snapshot.sh":             {},
@@ -146,7 +147,6 @@ func TestSoundSamplesGetNoWarning(t *testing.T) {
 		"restore-before-deletion.sh":    {},
 		"restore-with-marks.md":         {},
 		"ssh-restore.sh":                {Args: []string{"/var/backups/etcd/latest.db"}},
-		"undelete-from-backup.sh":       {On: "m1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := "systemd"

@@ -41,6 +41,11 @@ var le = binary.LittleEndian
 // pages in goroutines of its own, where a panic, a fault or an endless recursion ends the process. CheckPages needs one
 // bit of memory for each page.
 func CheckPages(ctx context.Context, file io.ReaderAt) error {
+	return walkPages(ctx, file, func(string, page, element) error { return nil })
+}
+
+// walkPages is CheckPages, and passes the elements of each bucket to visit, in the order of their keys.
+func walkPages(ctx context.Context, file io.ReaderAt, visit func(bucket string, p page, e element) error) error {
 	head, err := io.ReadAll(io.NewSectionReader(file, 0, SniffBytes))
 	if err != nil {
 		return err
@@ -49,7 +54,7 @@ func CheckPages(ctx context.Context, file io.ReaderAt) error {
 	if m == nil || !m.sound {
 		return damagedPages("neither meta page is valid")
 	}
-	c := pageCheck{ctx: ctx, file: file, meta: m, pages: uint64(m.bytes / m.pageBytes)}
+	c := pageCheck{ctx: ctx, file: file, visit: visit, meta: m, pages: uint64(m.bytes / m.pageBytes)}
 	err = c.run()
 	if errors.Is(err, io.EOF) {
 		return damagedPages("the file ends before its last page")
@@ -66,6 +71,7 @@ func damagedPages(format string, args ...any) error {
 type pageCheck struct {
 	ctx   context.Context
 	file  io.ReaderAt
+	visit func(bucket string, p page, e element) error
 	meta  *meta
 	pages uint64  // number of pages in the database
 	seen  big.Int // a bit for each page that is used or free
@@ -80,7 +86,7 @@ func (c *pageCheck) run() error {
 			return err
 		}
 	}
-	if err := c.tree(c.meta.root, keyRange{}, 0); err != nil || c.meta.freelist == noFreelist {
+	if err := c.tree("", c.meta.root, keyRange{}, 0); err != nil || c.meta.freelist == noFreelist {
 		return err
 	}
 	if err := c.freelist(); err != nil {
@@ -184,7 +190,7 @@ func (c *pageCheck) freelist() error {
 type keyRange struct{ first, end []byte }
 
 // tree checks a page of a bucket, and all pages below it.
-func (c *pageCheck) tree(id uint64, keys keyRange, depth int) error {
+func (c *pageCheck) tree(bucket string, id uint64, keys keyRange, depth int) error {
 	if depth > maxDepth {
 		return damagedPages("page %d is nested more than %d levels deep", id, maxDepth)
 	}
@@ -193,22 +199,22 @@ func (c *pageCheck) tree(id uint64, keys keyRange, depth int) error {
 	case err != nil:
 		return err
 	case p.kind() == branchPage:
-		return c.branch(p, keys, depth)
+		return c.branch(bucket, p, keys, depth)
 	}
 	return p.each(keys, func(e element) error {
 		if !e.bucket {
-			return nil
+			return c.visit(bucket, p, e)
 		}
 		return c.bucket(p, e, depth)
 	})
 }
 
 // branch checks the children of a page. The keys of each child end at the key of the next.
-func (c *pageCheck) branch(p page, keys keyRange, depth int) error {
+func (c *pageCheck) branch(bucket string, p page, keys keyRange, depth int) error {
 	var last *element
 	err := p.each(keys, func(next element) (err error) {
 		if last != nil {
-			err = c.tree(last.child, keyRange{last.key, next.key}, depth+1)
+			err = c.tree(bucket, last.child, keyRange{last.key, next.key}, depth+1)
 		}
 		last = &next
 		return err
@@ -219,7 +225,7 @@ func (c *pageCheck) branch(p page, keys keyRange, depth int) error {
 	case last == nil:
 		return damagedPages("page %d is a branch without children", p.id)
 	}
-	return c.tree(last.child, keyRange{last.key, keys.end}, depth+1)
+	return c.tree(bucket, last.child, keyRange{last.key, keys.end}, depth+1)
 }
 
 // bucket checks the bucket that an element of a leaf stands for.
@@ -232,8 +238,9 @@ func (c *pageCheck) bucket(leaf page, e element, depth int) error {
 	if err != nil {
 		return err
 	}
+	name := string(e.key)
 	if root := le.Uint64(value); root != 0 {
-		return c.tree(root, keyRange{}, depth+1)
+		return c.tree(name, root, keyRange{}, depth+1)
 	}
 	inline := page{leaf.id, value[bucketHeaderBytes:], io.NewSectionReader(leaf.all, e.valueAt+bucketHeaderBytes, e.valueBytes-bucketHeaderBytes)}
 	if len(inline.start) < pageHeaderBytes || inline.kind() != leafPage {
@@ -243,7 +250,7 @@ func (c *pageCheck) bucket(leaf page, e element, depth int) error {
 		if e.bucket { // bbolt never inlines a bucket that has nested buckets
 			return invalid
 		}
-		return nil
+		return c.visit(name, inline, e)
 	})
 }
 

@@ -169,8 +169,8 @@ func formatOf(head []byte) format {
 }
 
 const (
-	hintUnpack  = "extract the snapshot first, and rehearse the extracted file"
-	hintDecrypt = "rehearse it with --age-identity or --decrypt-command; the key is needed for a real restore, too"
+	hintUnpack  = "unpack the snapshot first, and pass the unpacked file"
+	hintDecrypt = "pass --age-identity or --decrypt-command; the key is needed for a real restore, too"
 	hintV2      = "v2 data (`etcdctl backup`) cannot be restored as a snapshot; take backups with `etcdctl snapshot save`"
 	hintStream  = "change the backup job to copy the file without a terminal (no -t) and without redirecting messages into it (no 2>&1)"
 	noSnapshot  = ", not an etcd snapshot"
@@ -210,7 +210,7 @@ var formats = []format{
 	{"plain", "contains only v2 data: it is a .snap file" + noSnapshot, hintV2,
 		func(h []byte) bool { return bytes.Contains(h[:min(len(h), 64)], []byte(`{"Root":{"Path":`)) }},
 	{"plain", "has text before the snapshot: a log line was written into the same file", hintStream, behindText},
-	{"", "is base64 text" + noSnapshot, "rehearse it with a --decrypt-command that decodes it", lazyregexp.New(`^[A-Za-z0-9+/\r\n]{1000}`).Match},
+	{"", "is base64 text" + noSnapshot, "pass a --decrypt-command that decodes it", lazyregexp.New(`^[A-Za-z0-9+/\r\n]{1000}`).Match},
 	{"plain", "is text" + noSnapshot, "read the file: it may contain the backup job's error message", text},
 	{"", "has no etcd database header: it is another kind of file, or uses unknown encryption or compression",
 		"pass a file written by `etcdctl snapshot save`, or a --decrypt-command that outputs the snapshot", magic(0, "")},

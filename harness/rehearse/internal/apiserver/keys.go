@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
-	apiobject "github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	apiobject "github.com/etcd-firedrill/firedrill/harness/internal/kube/object"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 

@@ -52,7 +52,7 @@ func HasRoom(f *os.File, need int64) error {
 	}
 	if free := int64(fs.Bavail * uint64(fs.Bsize)); free < need {
 		return hint.Add(fmt.Errorf("not enough disk space for the snapshot: about %d MiB is required, but the disk has %d MiB left", need>>20, free>>20),
-			"reduce --members, or set TMPDIR to a directory on another disk")
+			"set TMPDIR to a directory on another disk; a rehearsal also needs less space with fewer --members")
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-const hintUnpack = "extract the snapshot first, and rehearse the extracted file"
+const hintUnpack = "unpack the snapshot first, and pass the unpacked file"
 
 // wrapping returns the layer's format, as dataset.Format names it, or "command" if --decrypt-command should decode the layer.
 // Encoded text counts as "encrypted". It also updates l.opaque.

@@ -125,7 +125,7 @@ func (l *layer) open() Identity {
 	case format == "encrypted":
 		id.Kind = Locked
 		if dataset.Format(head) == "plain" {
-			id.Problem = hint.Add(dataset.Damage("it is encrypted or encoded as text, not an etcd snapshot"), "rehearse it with a --decrypt-command that returns the snapshot; a real restore needs that command, too")
+			id.Problem = hint.Add(dataset.Damage("it is encrypted or encoded as text, not an etcd snapshot"), "pass a --decrypt-command that returns the snapshot; a real restore needs that command, too")
 		}
 	case format == "plain" && l.err != nil:
 		return l.failed(l.err)

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/crypto/nacl/secretbox"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/etcd-firedrill/firedrill/harness/rehearse/internal/object"
+	"github.com/etcd-firedrill/firedrill/harness/internal/kube/object"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -92,6 +92,19 @@ func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string)
 		}
 	}
 	return plain, problem
+}
+
+// Decrypt returns the plain form of the value at an etcd key, or why there is none. The Config may be nil.
+func (c *Config) Decrypt(key, value []byte) (plain []byte, problem string) {
+	switch {
+	case !bytes.HasPrefix(value, []byte("k8s:enc:")):
+		return value, ""
+	case bytes.HasPrefix(value, []byte("k8s:enc:kms:")):
+		return nil, ByKMS
+	case c == nil:
+		return nil, "no encryption configuration was given"
+	}
+	return c.read(new(name), key, value, new(Check).describeResource)
 }
 
 // describeResource refers to the resource of unreadable values, of which r is an example.

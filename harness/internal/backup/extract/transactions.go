@@ -1,0 +1,124 @@
+package extract
+
+import (
+	"cmp"
+	"context"
+	_ "embed" // for the script
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+)
+
+// Limits are etcd's --max-txn-ops and --max-request-bytes.
+type Limits struct{ Operations, RequestBytes int }
+
+// etcd's default limits.
+const (
+	DefaultOperations   = 128
+	DefaultRequestBytes = 3 << 19
+)
+
+const (
+	// maxClientBytes is the largest request that etcdctl sends without its own flag --max-request-bytes.
+	maxClientBytes = 2 << 20
+	// requestOverhead and keyOverhead are upper bounds of what protobuf adds. The first includes the name of a user.
+	requestOverhead = 1024
+	keyOverhead     = 64
+)
+
+const applyFile = "apply.sh"
+
+//go:embed apply.sh
+var applyScript string
+
+// transaction is an input of `etcdctl txn`. It creates its keys if none of them exists, and otherwise reads them. etcdctl cannot
+// nest transactions, so apply.sh then sends it again without the keys that exist.
+type transaction struct {
+	compares, puts, gets []byte
+	keys, bytes          int
+}
+
+func cost(key string, value []byte) int { return 3*len(key) + len(value) + keyOverhead }
+
+// add uses Go's quoting, which etcdctl reads with %q (Argify and ParseCompare in etcdctl/ctlv3/command).
+func (t *transaction) add(key string, value []byte) {
+	t.compares = fmt.Appendf(t.compares, "create(%+q) = \"0\"\n", key)
+	t.puts = fmt.Appendf(t.puts, "put -- %+q %+q\n", key, value)
+	t.gets = fmt.Appendf(t.gets, "get --keys-only -- %+q\n", key)
+	t.keys++
+	t.bytes += cost(key, value)
+}
+
+func (t *transaction) text() []byte {
+	return fmt.Appendf(nil, "%s\n%s\n%s\n", t.compares, t.puts, t.gets)
+}
+
+// largeKey is a key that fills a request by itself.
+type largeKey struct {
+	*dataset.Key
+	bytes int
+}
+
+// writeTransactions writes the keys and apply.sh. Large keys come last and by size, so that one which etcd refuses stops no key
+// that it would accept.
+func (x *extraction) writeTransactions(ctx context.Context, out *directory, keys []*dataset.Key) error {
+	room := min(x.Limits.RequestBytes, maxClientBytes) - requestOverhead
+	var t transaction
+	files := 0
+	flush := func() error {
+		if t.keys == 0 {
+			return nil
+		}
+		files++
+		name := fmt.Sprintf("%07d.txn", files)
+		if t.bytes+requestOverhead > maxClientBytes {
+			name = fmt.Sprintf("%07d.large.txn", files)
+		}
+		text := t.text()
+		t = transaction{}
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		return out.write(name, text, 0o600)
+	}
+	add := func(key string, value []byte) (err error) {
+		if t.keys == x.Limits.Operations || t.bytes+cost(key, value) > room {
+			err = flush()
+		}
+		t.add(key, value)
+		return err
+	}
+
+	var large []largeKey
+	for _, k := range keys {
+		value, err := k.Value()
+		if size := cost(k.Name, value); size > room {
+			large = append(large, largeKey{k, size + requestOverhead})
+		} else if err == nil {
+			err = add(k.Name, value)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	slices.SortStableFunc(large, func(a, b largeKey) int { return cmp.Compare(a.bytes, b.bytes) })
+	for _, k := range large {
+		if k.bytes > x.Limits.RequestBytes {
+			x.warn("%s may need --max-request-bytes=%d in etcd, so it is created last, in a transaction of its own", shown(k.Name), k.bytes)
+		}
+		value, err := k.Value()
+		if err == nil {
+			err = add(k.Name, value)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := flush(); err != nil {
+		return err
+	}
+	return out.write(applyFile, []byte(strings.Replace(applyScript, "total=0", "total="+strconv.Itoa(len(keys)), 1)), 0o700)
+}
