@@ -46,6 +46,8 @@ type BookStep struct {
 
 // Line compares one measurement of the two drills.
 type Line struct {
+	Application string `json:"application,omitempty"` // "": the figure is etcd's, or the team's
+
 	Figure Figure `json:"figure"`
 	Unit   Unit   `json:"unit"`
 	Team   Value  `json:"team"`
@@ -81,18 +83,19 @@ type Figure string
 
 // The measurements, in the order of a Comparison's lines.
 const (
-	DetectionFigure  Figure = "detection"
-	DecisionFigure   Figure = "decision"
-	FetchFigure      Figure = "fetch"
-	RestoreFigure    Figure = "restore"
-	OutageFigure     Figure = "outage"
-	GapsFigure       Figure = "gaps"
-	SpanFigure       Figure = "outage-span"
-	FirstAckFigure   Figure = "first-acknowledgement"
-	RedundancyFigure Figure = "redundancy"
-	LostWritesFigure Figure = "lost-writes"
-	LostSpanFigure   Figure = "lost-span"
-	CommandsFigure   Figure = "commands"
+	DetectionFigure   Figure = "detection"
+	DecisionFigure    Figure = "decision"
+	FetchFigure       Figure = "fetch"
+	RestoreFigure     Figure = "restore"
+	OutageFigure      Figure = "outage"
+	GapsFigure        Figure = "gaps"
+	SpanFigure        Figure = "outage-span"
+	FirstAckFigure    Figure = "first-acknowledgement"
+	RedundancyFigure  Figure = "redundancy"
+	LostRecordsFigure Figure = "lost-records" // of an application; its lines come first
+	LostWritesFigure  Figure = "lost-writes"
+	LostSpanFigure    Figure = "lost-span"
+	CommandsFigure    Figure = "commands"
 )
 
 // Unit is what a measurement counts.

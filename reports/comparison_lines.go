@@ -7,7 +7,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// linesOf returns the measurements of both drills side by side, in chronological order.
+// linesOf returns the measurements of both drills side by side: those of the applications, and then etcd's in chronological order.
 func linesOf(team, book Report) []Line {
 	t := compared{team}
 	b := compared{book}
@@ -19,7 +19,7 @@ func linesOf(team, book Report) []Line {
 	if team.GameDay.Noticed == nil {
 		undecided = nobody
 	}
-	return []Line{
+	return append(applicationLines(t, b), []Line{
 		lineOf(DetectionFigure, Milliseconds, t.people(team.GameDay.Detection, nobody), b.phase(book.Phases.Detection, "no probe failed")),
 		lineOf(DecisionFigure, Milliseconds, t.people(team.GameDay.Decision, undecided), Value{Absent: "a scripted procedure needs no decision"}),
 		lineOf(FetchFigure, Milliseconds, t.phase(team.Phases.Fetch, noFetch), b.phase(book.Phases.Fetch, noFetch)),
@@ -32,7 +32,42 @@ func linesOf(team, book Report) []Line {
 		lineOf(LostWritesFigure, Times, t.lostWrites(), b.lostWrites()),
 		lineOf(LostSpanFigure, Milliseconds, t.lostSpan(), b.lostSpan()),
 		lineOf(CommandsFigure, Times, t.commands(), b.commands()),
+	}...)
+}
+
+// applicationLines returns the lost records and the outage of each application of the game day.
+func applicationLines(team, book compared) (lines []Line) {
+	for _, app := range team.Applications {
+		add := func(figure Figure, unit Unit, of func(compared, ApplicationFigures) Value) {
+			value := func(c compared) Value {
+				if a := lists.Find(c.ApplicationFigures(), func(a ApplicationFigures) bool { return a.Name == app.Name }); a != nil {
+					return of(c, *a)
+				}
+				return Value{Absent: "the application was not checked"}
+			}
+			line := lineOf(figure, unit, value(team), value(book))
+			line.Application = app.Name
+			lines = append(lines, line)
+		}
+		if app.Records != nil {
+			add(LostRecordsFigure, Times, compared.lostRecords)
+		}
+		add(OutageFigure, Milliseconds, compared.applicationOutage)
 	}
+	return lines
+}
+
+func (compared) lostRecords(a ApplicationFigures) Value {
+	if a.Records == nil || a.Records.Unknown != "" {
+		return Value{Absent: "the records were not compared"}
+	}
+	return Value{Is: new(a.Records.Lost)}
+}
+
+func (c compared) applicationOutage(a ApplicationFigures) Value {
+	v := c.measured(a.Outage)
+	v.AtLeast = a.AtLeast
+	return v
 }
 
 const (

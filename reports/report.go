@@ -34,8 +34,11 @@ type Report struct {
 	Traffic     *Traffic        `json:"traffic,omitempty"`       // absent in reports from older versions
 	Keeping     harness.Keeping `json:"keeping,omitempty"`       // where backups were kept; absent in reports from older versions
 	Verdict     harness.Verdict `json:"verdict"`
-	Cause       *Cause          `json:"cause,omitempty"`     // nil: the drill passed, or no diagnosis matches
-	Diagnosis   string          `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
+
+	Applications []Application `json:"applications,omitempty"` // declared in cluster.yaml
+
+	Cause     *Cause `json:"cause,omitempty"`     // nil: the drill passed, or no diagnosis matches
+	Diagnosis string `json:"diagnosis,omitempty"` // a sentence about a drill that left several clusters, or an empty one
 
 	// StoppedAt is nil unless the recovery failed, and the evidence says where.
 	StoppedAt *Stop `json:"stopped_at,omitempty"`
@@ -132,8 +135,7 @@ type Report struct {
 	GameDay    *GameDay    `json:"game_day,omitempty"`   // nil unless a team performed the recovery
 	Kubernetes *Kubernetes `json:"kubernetes,omitempty"` // nil: none ran on the cluster, or the report is from an older version
 
-	Applications []Application        `json:"applications,omitempty"` // declared in cluster.yaml
-	ForeignKeys  *harness.ForeignKeys `json:"foreign_keys,omitempty"` // nil: none were found
+	ForeignKeys *harness.ForeignKeys `json:"foreign_keys,omitempty"` // nil: none were found
 
 	// OutputWithheld: words that may be a secret or a user's own data are replaced by placeholders.
 	OutputWithheld bool `json:"output_withheld,omitempty"`
@@ -232,7 +234,7 @@ type Gap struct {
 	Open  bool   `json:"open,omitempty"` // nothing was acknowledged any more
 }
 
-// Loss is how many acknowledged writes are gone.
+// Loss is how many acknowledged writes of the drill's own traffic are gone.
 type Loss struct {
 	AckedWrites int64 `json:"acked_writes"`
 	LostWrites  int64 `json:"lost_writes"`

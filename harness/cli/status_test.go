@@ -147,7 +147,7 @@ func TestStatusOfTheOtherChecks(t *testing.T) {
 	testWithSchedule(48 * time.Hour)
 	s.call("status", exitViolated, "recovery point: up to 48 h between backups; the RPO is 25 h")
 	testWithSchedule(6 * time.Hour)
-	s.expectRecord("Open 0", "Up to 6 h of writes can be lost", "(the cron line)", "22 recovery drills and 1 restore test come from synthetic data")
+	s.expectRecord("Open 0", "Up to 6 h of etcd&#39;s writes can be lost", "(the cron line)", "22 recovery drills and 1 restore test come from synthetic data")
 
 	writeInput(t, "game.json", `{"schema":1,"drill":"g","scenario":"disk-full","cluster":"./cluster","verdict":"violated","game_day":{}}`)
 	s.call("status firedrill-runs game.json", exitHeld, "failed game day: disk-full")

@@ -18,6 +18,11 @@ func outcome(r policy.Run, measuresLoss bool) string {
 		return fmt.Sprintf("firedrill broke after %s, and nothing was measured: %s", took, words.FirstLine(r.Broke))
 	}
 	parts := []string{fmt.Sprintf("%s in %s", verdict(r.Verdict), took)}
+	for _, app := range r.Applications {
+		if app.ExcessLoss() > 0 {
+			parts = append(parts, fmt.Sprintf("%s LOST %s", app.Name, words.Count(app.Records.Lost, "record")))
+		}
+	}
 	if ms := r.RecoveryTime(); ms > 0 {
 		parts = append(parts, "recovered after "+seconds(ms))
 	} else {

@@ -28,6 +28,7 @@ func (r Result) Assemble(runs []Run) Result {
 			r.Summaries = append(r.Summaries, summarise(p, of))
 		}
 	}
+	r.Applications = r.worstApplications()
 	r.fit()
 	r.Lines = r.lines()
 	r.Targets = r.judge()

@@ -44,8 +44,8 @@
 // `ssh`, counts for the line that calls it. In a background job, only `ssh` sessions are timed; the rest counts for the line that
 // waits.
 //
-// The backup job runs with its own retention and store. The applications each get a row with their outage, but the RTO applies to
-// etcd.
+// The backup job runs with its own retention and store. The RTO applies to etcd and to each application. A run in which an
+// application loses more records than are allowed fails the sweep, even if the statistics exclude that run.
 //
 // # Large databases
 //

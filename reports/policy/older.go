@@ -22,11 +22,12 @@ func (r *Run) UnmarshalJSON(text []byte) error {
 
 // upgrade computes again the parts of a stored sweep that older versions lack, or computed differently. They stored no recovery
 // times, every fitted line however badly it fitted, and alternatives without some figures. They also compared
-// only the time until the first write with the RTO. That target is replaced if its verdict was wrong, and the others stay.
+// only the time until the first write with the RTO, and no application's outage. That target is replaced if its verdict was wrong, and the others stay.
 func (r *Result) upgrade() {
 	for i, s := range r.Summaries {
 		r.Summaries[i].RecoveryTime = recoveryTimes(ofPoint(r.Runs, s.Point))
 	}
+	r.Applications = r.worstApplications()
 	r.fit()
 	r.Lines = r.lines()
 	r.Alternatives = r.alternatives()

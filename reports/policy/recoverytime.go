@@ -29,6 +29,9 @@ func (r Run) Downtime() outage.Downtime {
 	} else if len(r.Unfit) > 0 {
 		d.IsUnreliable = true
 	}
+	for _, app := range r.Applications {
+		d.Applications = append(d.Applications, downtimeOf(app, d.IsUnreliable))
+	}
 	return d
 }
 

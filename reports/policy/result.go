@@ -49,6 +49,9 @@ type Result struct {
 	// Untried lists the combinations that have no drill. The Points method excludes them.
 	Untried []Untried `json:"untried,omitempty"`
 
+	// Applications has the worst figures of the runs.
+	Applications []reports.ApplicationFigures `json:"applications,omitempty"`
+
 	Runs         []Run         `json:"runs"`
 	Summaries    []Summary     `json:"summaries"`          // measured: one for each configuration that was run
 	Fits         []Fit         `json:"fits"`               // computed: each phase over database size
@@ -143,7 +146,7 @@ type Fit struct {
 
 // Verdict is the result for one target.
 type Verdict struct {
-	Target string `json:"target"` // "rto", "rpo", "backup-schedule", "loss-bound", "every drill held"
+	Target string `json:"target"` // "application-records", "rto", "rpo", "backup-schedule", "loss-bound", "every drill held"
 	// Wanted is the target value. For loss-bound, it is the maximum expected loss of the run that came closest to that limit.
 	Wanted int64 `json:"wanted_ms,omitempty"`
 	// Worst is the worst measured value. For rpo, it is the computed maximum loss, because drills may use a shortened interval.

@@ -59,6 +59,9 @@ type Run struct {
 	Directory string          `json:"directory,omitempty"` // of the evidence
 	Took      int64           `json:"took_ms"`             // the whole drill
 	Verdict   harness.Verdict `json:"verdict"`
+
+	Applications []reports.ApplicationFigures `json:"applications,omitempty"` // declared in cluster.yaml
+
 	// Broke is the internal error with which firedrill failed. If it is set, nothing below was measured.
 	Broke  string          `json:"broke,omitempty"`
 	Failed []string        `json:"failed,omitempty"` // the checks that did not pass, excluding hazards
@@ -79,8 +82,6 @@ type Run struct {
 	// Unrecovered is a lower bound of the downtime, if service was still down when monitoring ended. Otherwise it is 0.
 	Unrecovered int64 `json:"unrecovered_ms,omitempty"`
 	Loss        *Loss `json:"loss,omitempty"` // nil if the loss could not be determined
-
-	Applications []ApplicationOutage `json:"applications,omitempty"` // declared in cluster.yaml
 
 	// Schedule is that of the user's backup job; nil: the drill saw none, or the run is from an older version.
 	Schedule *reports.BackupSchedule `json:"backup_schedule,omitempty"`
@@ -142,7 +143,7 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 		Point: point, Number: number, Seed: r.Seed, Started: r.Started, Drill: r.Drill, Directory: r.Directory,
 		Took: took.Milliseconds(), Verdict: r.Verdict, Unfit: slices.Clone(r.Unfit), Phases: map[Phase]int64{},
 		Recovered: r.Phases.Recovered, EtcdArgs: slices.Clone(r.EtcdArgs), Backups: backupsOf(r), Hosts: hostsOf(r),
-		Schedule: r.BackupSchedule, UserJob: r.UserJob, Delay: r.Delay, Within: r.Procedure.Within,
+		Schedule: r.BackupSchedule, UserJob: r.UserJob, Delay: r.Delay, Within: r.Procedure.Within, Applications: r.ApplicationFigures(),
 	}
 	if ended, ok := r.Moments[string(harness.ProcedureEnded)]; ok {
 		run.ProcedureTook = ended - r.Moments[string(harness.ProcedureBegan)]
@@ -171,7 +172,6 @@ func (p Plan) NewRun(point Point, number int, r reports.Report, took time.Durati
 	}
 	if r.Cluster != "" {
 		run.noteRunbook(r)
-		run.noteApplications(r)
 	}
 	run.Own = max(0, r.Phases.OutageOwn-run.Prepared)
 	if restored := lists.Find(run.Backups, func(b Backup) bool { return b.Restored }); restored != nil {

@@ -16,6 +16,8 @@ const (
 	TargetRPO   = "rpo"
 	TargetBound = "loss-bound"
 	TargetHeld  = "every drill held"
+	// TargetRecords is evaluated if an application has the commands write and list.
+	TargetRecords = "application-records"
 	// TargetSchedule is evaluated if cron, a timer or a CronJob starts the user's backup job.
 	TargetSchedule = "backup-schedule"
 )
@@ -47,6 +49,9 @@ func (r Run) judged() bool { return r.made() && r.Verdict != harness.Inconclusiv
 
 func (r Result) judge() []Verdict {
 	var verdicts []Verdict
+	if records, ok := r.judgeRecords(); ok {
+		verdicts = append(verdicts, records)
+	}
 	if rto := r.Policy.Targets.RTO; rto > 0 {
 		verdicts = append(verdicts, r.judgeRTO(milliseconds(rto)))
 	}
@@ -92,9 +97,10 @@ func (p Point) Title() string {
 // prevent one.
 func (r Result) judgeRTO(wanted int64) Verdict {
 	v := Verdict{Target: TargetRTO, Wanted: wanted}
-	var seen, unseen, above, doubtful, undecided int
+	var seen, unseen, above, doubtful, undecided, unwatched int
+	var slowest string // the application whose outage is v.Worst
 	for _, run := range lists.Filter(r.Runs, Run.made) {
-		d := run.Downtime()
+		d := run.Downtime().Deciding(duration(wanted))
 		verdict := d.Judge(duration(wanted))
 		took := d.Counted().Milliseconds()
 		switch {
@@ -104,6 +110,8 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 			doubtful++
 		case verdict == harness.Inconclusive && run.leftOut():
 			undecided++
+		case verdict == harness.Inconclusive && d.Application != "":
+			unwatched++
 		}
 
 		switch {
@@ -116,10 +124,17 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 		if isFigure && (took > v.Worst || (took == v.Worst && d.IsIncomplete)) {
 			v.Worst = took
 			v.AtLeast = d.IsIncomplete
+			slowest = d.Application
 		}
 	}
 
 	v.Detail = "the total outage, measured in " + words.Count(seen, "run")
+	if slowest != "" {
+		v.Detail += ", at worst that of " + slowest
+	}
+	if unwatched > 0 {
+		v.Detail += fmt.Sprintf(", %s in which an application's outage was not fully observed", words.Count(unwatched, "run"))
+	}
 	if unseen > 0 {
 		v.Detail += fmt.Sprintf(", %s with no observed recovery", words.Count(unseen, "run"))
 	}
@@ -135,7 +150,7 @@ func (r Result) judgeRTO(wanted int64) Verdict {
 	switch why := r.missing(Run.Counts, func(run Run) bool { return !run.Downtime().IsIncomplete }); {
 	case above > 0:
 		v.Verdict = harness.Violated
-	case doubtful > 0, undecided > 0:
+	case doubtful > 0, undecided > 0, unwatched > 0:
 		v.Verdict = harness.Inconclusive
 	case why != "":
 		v.Detail = why

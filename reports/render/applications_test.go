@@ -1,6 +1,7 @@
 package render_test
 
 import (
+	"html"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/reports"
+	"github.com/etcd-firedrill/firedrill/reports/document"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -26,6 +28,7 @@ func withApplication(outputs ...string) reports.Report {
 	return reports.New(&harness.Evidence{
 		Scenario: "quorum-lost", Cluster: "ours",
 		Marks:        map[harness.Mark]time.Duration{harness.Struck: 10 * s, harness.Detected: 11 * s, harness.ProcedureBegan: 15 * s},
+		Steps:        []harness.StepRecord{{Number: 1}},
 		DatasetAfter: &harness.Dataset{Foreign: &harness.ForeignKeys{Keys: 2, Prefixes: []string{"/legacy/"}}},
 		Applications: []harness.ApplicationRecord{{
 			Name:   "orders",
@@ -41,8 +44,9 @@ func unwrappedSummary(r reports.Report) string {
 
 func TestResultShowsAnApplicationsOutageAndItsNewOutput(t *testing.T) {
 	NewWithT(t).Expect(unwrappedSummary(withApplication("pg-2"))).To(And(
-		ContainSubstring(`The application orders was down for 12 s. The check of orders now prints "pg-2" instead of "pg-1".`),
-		ContainSubstring("12.00 s of outage for orders"), ContainSubstring("15.00 s after the fault: the check of orders prints"),
+		ContainSubstring(`The application orders was down for 10 s. The check of orders now prints "pg-2" instead of "pg-1" (an older version did not evaluate this).`),
+		ContainSubstring("outage of orders 10.00 s excluding 2.00 s of harness overhead"), ContainSubstring("records of orders not checked"),
+		ContainSubstring("15.00 s after the fault: the check of orders prints"),
 		ContainSubstring(`2 keys with no known owner, starting with "/legacy/"`),
 	))
 }
@@ -69,5 +73,133 @@ func TestSweepHasAnApplicationsOutageWithoutTheDrillsPreparation(t *testing.T) {
 	g.Expect(render.SweepPrometheus(&metrics, result)).To(Succeed())
 	g.Expect(metrics.String()).To(MatchRegexp(`application_outage_seconds\{.*application="orders".*\} 10\n`))
 	g.Expect(render.SweepCSV(&csv, result)).To(Succeed())
-	g.Expect(csv.String()).To(And(ContainSubstring(",outage_of_orders_ms\n"), HaveSuffix(",10000\n")))
+	g.Expect(csv.String()).To(And(ContainSubstring(",outage_of_orders_ms,lost_records_of_orders\n"), HaveSuffix(",10000,\n")))
+}
+
+// keepingOrders adds an application that lost nothing to a drill.
+func keepingOrders(r reports.Report) reports.Report {
+	r.Cluster = "shop"
+	r.Applications = []reports.Application{{Name: "orders", Host: "pg-1", Outage: 8200, Records: &reports.Records{Acked: 620}}}
+	return r
+}
+
+// losingOrders adds an application that lost 500 records to a drill, which then fails.
+func losingOrders(r reports.Report) reports.Report {
+	r = keepingOrders(r)
+	r.Applications[0].Records.Lost = 500
+	r.Applications[0].Changed = &harness.ApplicationChange{Kind: harness.OutputChanged, From: "500 paid orders", To: "0 paid orders"}
+	r.Verdict = harness.Violated
+	r.Findings = append(r.Findings, harness.Finding{Check: "records-kept", Kind: harness.Promise, Verdict: harness.Violated, Detail: "records are missing"})
+	return r
+}
+
+func TestEveryResultBeginsWithTheApplication(t *testing.T) {
+	const lead = `The application orders lost 500 of 620 records, and was down for 8.2 s. The check of orders now prints "0 paid orders" instead of`
+	complicated := restored()
+	complicated.Complication = &reports.Complication{Name: "backup-damaged", Text: "a backup is damaged", Outcome: reports.ComplicationBroken}
+	for name, r := range map[string]reports.Report{"restore": restored(), "game day": gameDay(), "complication": complicated, "cause": diagnosed()} {
+		r = losingOrders(r)
+		var junit strings.Builder
+		NewWithT(t).Expect(render.JUnit(&junit, one(r))).To(Succeed())
+		for format, text := range map[string]string{
+			"text": render.Style{}.Summary(r), "screen": render.Style{Brief: true, Width: 80}.Summary(r), "Markdown": render.Markdown(one(r)),
+			"HTML": html.UnescapeString(body(drillsPage(t, one(r)))), "JUnit": html.UnescapeString(junit.String()),
+		} {
+			before, _, found := strings.Cut(strings.Join(strings.Fields(text), " "), lead)
+			if !found || strings.Contains(before, "writes") {
+				t.Errorf("%s as %s: got\n%s\nwant it to begin with: %s", name, format, text, lead)
+			}
+		}
+	}
+}
+
+func TestTheFiguresOfAnApplicationPrecedeTheDrillsOwnTraffic(t *testing.T) {
+	g := NewWithT(t)
+	r := keepingOrders(restored())
+	g.Expect(unwrappedSummary(r)).To(And(
+		MatchRegexp(`^The application orders lost none of 620 records, and was down for 8.2 s. In etcd, .* the drill's own traffic lost 1,861 writes\.`),
+		MatchRegexp(`records of orders none lost of 620 acknowledged outage of orders 8.20 s .*etcd recovery time .* loss 1,861 of \S+ writes in the drill's own traffic`),
+	))
+
+	var encoded strings.Builder
+	g.Expect(render.JSON(&encoded, r)).To(Succeed())
+	g.Expect(encoded.String()).To(ContainSubstring(`"verdict":"held","applications":[{"name":"orders"`))
+
+	both := append(one(r), one(losingOrders(restored()))...)
+	g.Expect(render.Style{}.Table(both)).To(MatchRegexp(`records lost +app outage +etcd outage +test writes lost.*\n.* 0 +8.20 s.*\n.* 500, output changed +8.20 s`))
+
+	for title, lines := range render.Debrief(losingOrders(gameDay())) {
+		if title == "Result" {
+			g.Expect(lines[1]).To(Equal("Records of orders: 500 lost of 620 acknowledged"))
+		}
+	}
+}
+
+func TestRecordsThatWereNotComparedAreNeverCalledKept(t *testing.T) {
+	r := keepingOrders(restored())
+	r.Applications[0].Records.Unknown = "the list command failed"
+	NewWithT(t).Expect(unwrappedSummary(r)).To(And(
+		ContainSubstring("orders may have lost records"), ContainSubstring("unknown because the list command failed"), Not(ContainSubstring("none lost")),
+	))
+}
+
+func TestAFailedApplicationShowsItsLastErrorAndTheHazardsOnAScreen(t *testing.T) {
+	r := keepingOrders(restored())
+	r.Verdict = harness.Violated
+	r.Applications[0].OutageOpen = true
+	r.Applications[0].LastError = &reports.LoggedError{Host: "pg-1", Unit: "patroni", Text: "etcdserver: invalid auth token", File: "hosts/pg-1/patroni.log"}
+	r.Cause = &reports.Cause{Check: "applications-work", Text: "etcd is back, but the application orders does not work.", Remedy: "Restart it."}
+	r.Findings = []harness.Finding{
+		{Check: "applications-work", Kind: harness.Promise, Verdict: harness.Violated},
+		{Check: "old-tokens-work", Kind: harness.Hazard, Verdict: harness.Violated, Accepted: true},
+	}
+	style := render.Style{Brief: true, Width: 80}
+	for _, text := range []string{style.Summary(r), style.Table(append(one(r), one(restored())...))} {
+		NewWithT(t).Expect(strings.Join(strings.Fields(text), " ")).To(And(
+			ContainSubstring("last error patroni on pg-1, in hosts/pg-1/patroni.log etcdserver: invalid auth token"),
+			ContainSubstring("hazards old-tokens-work (accepted): logged-in clients get no response"),
+		))
+	}
+}
+
+func TestAComparisonBeginsWithTheApplication(t *testing.T) {
+	g := NewWithT(t)
+	team, book := losingOrders(gameDay()), keepingOrders(restored())
+	book.Scenario, book.Seed = team.Scenario, team.Seed
+	c, err := reports.Compare(team, book)
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(render.Style{}.Comparison(c)).To(MatchRegexp(`ratio\n +lost records of orders +500 +0 .*\n +outage of orders `))
+}
+
+// sweepLosingOrders returns a sweep whose drills all passed, although the application lost records in one.
+func sweepLosingOrders() policy.Result {
+	result := swept(3, false)
+	for i := range result.Runs {
+		result.Runs[i].Applications = []reports.ApplicationFigures{{Name: "orders", Outage: 8200, Records: &reports.Records{Acked: 620}}}
+	}
+	result.Runs[1].Applications[0].Records.Lost = 500
+	return result.Assemble(result.Runs)
+}
+
+func TestASweepBeginsWithTheApplication(t *testing.T) {
+	g := NewWithT(t)
+	g.Expect(render.SweepMarkdown(sweepLosingOrders())).To(MatchRegexp(
+		`(?s)^## FAILED: .*\n\nAt worst, the application orders lost 500 of 620 records, and was down for 8.2 s. A restore.*records of orders.*500 lost.*Conditions`))
+	var metrics strings.Builder
+	g.Expect(render.SweepPrometheus(&metrics, sweepLosingOrders())).To(Succeed())
+	g.Expect(metrics.String()).To(MatchRegexp(`application_lost_records\{.*stat="worst".*\} 500\n`))
+}
+
+func recordOfOrders(t *testing.T, r reports.Report) string {
+	t.Helper()
+	var page strings.Builder
+	NewWithT(t).Expect(render.RecordHTML(&page, render.Record{Exercises: []document.Document{{Drill: &r}}})).To(Succeed())
+	return page.String()
+}
+
+func TestARecordWithoutAPlanNamesTheSystemAndNeverSaysYes(t *testing.T) {
+	g := NewWithT(t)
+	g.Expect(recordOfOrders(t, losingOrders(restored()))).To(MatchRegexp(
+		`(?s)System: <b>orders on the etcd cluster &#34;shop&#34;.*Can it be recovered\?.*>No</p>.*Records of orders.*500 lost.*0 paid orders.*8.20 s.*<dt>Period`))
+	g.Expect(recordOfOrders(t, keepingOrders(restored()))).To(MatchRegexp(`(?s)>Not proven</p>.*none lost`))
 }

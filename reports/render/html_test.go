@@ -67,6 +67,12 @@ func pages(t *testing.T) map[string]string {
 		"Kubernetes":                 drillsPage(t, one(disturbed())),
 		"Kubernetes, several drills": drillsPage(t, append(one(disturbed()), one(withKubernetes())...)),
 
+		"application":           drillsPage(t, one(keepingOrders(scripted()))),
+		"harmed application":    drillsPage(t, append(one(losingOrders(restored())), one(keepingOrders(scripted()))...)),
+		"hostile application":   drillsPage(t, one(poisoned(attack, losingOrders(gameDay())))),
+		"sweep of application":  sweepPage(t, sweepLosingOrders(), nil),
+		"record of application": recordOfOrders(t, losingOrders(restored())),
+
 		"plan":              drillsPage(t, drilledPlan()),
 		"cause":             drillsPage(t, one(diagnosed())),
 		"search":            violatedSearchPage(t),

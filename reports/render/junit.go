@@ -153,6 +153,9 @@ func junitOf(o Outcome) junitCase {
 	c := junitCase{
 		Class: "firedrill." + o.Runtime, Time: seconds(o.Took.Seconds()),
 	}
+	for _, a := range o.Report.ApplicationFigures() {
+		c.Properties = append(c.Properties, junitProperty{"application " + a.Name, ApplicationsLine(a)})
+	}
 	if o.Seed != 0 { // seeds begin at 1; a drill that nobody ran has none
 		c.Properties = append(c.Properties, junitProperty{"seed", fmt.Sprint(o.Seed)})
 	}

@@ -162,13 +162,13 @@ func TestList(t *testing.T) {
 	}
 }
 
-// The short result has no finding that held, and names hazards only if the drill held.
+// The short result has no finding that held.
 func TestBriefSummary(t *testing.T) {
 	var b strings.Builder
 	for _, r := range []reports.Report{restored(), violated(), inconclusive()} {
 		text := render.Style{Brief: true}.Summary(r)
 		for _, f := range r.Findings {
-			want := f.Verdict != harness.Held && (f.Kind != harness.Hazard || r.Verdict == harness.Held)
+			want := f.Verdict != harness.Held
 			phrase := f.Detail
 			if f.Kind == harness.Hazard {
 				phrase = f.Check

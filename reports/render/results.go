@@ -31,6 +31,11 @@ type Outcome struct {
 // Title names the drill as tables do, as in "quorum-lost with backup-damaged (db-1 survives)".
 func (o Outcome) Title() string { return sections.Titles([]sections.Outcome{sections.Outcome(o)})[0] }
 
+// ApplicationsLine returns the figures of some applications in one line, as in "orders lost 5 of 90 records, was down for 8.20 s".
+func ApplicationsLine(all ...reports.ApplicationFigures) string {
+	return sections.ApplicationsLine(legible(all))
+}
+
 // JSON writes a report as one line.
 func JSON(w io.Writer, r reports.Report) error {
 	e := reports.NewEncoder(w)
@@ -209,6 +214,9 @@ type Record struct {
 
 // RecordRow is a row of Record.Status.
 type RecordRow = sections.RecordRow
+
+// RecordSystem is the subject of Record.Status.
+type RecordSystem = sections.RecordSystem
 
 // RecordHTML writes a record of exercises as one HTML page for auditors, made to be printed.
 func RecordHTML(w io.Writer, r Record) error {

@@ -16,8 +16,9 @@ import (
 // upload_ms refer to the restored backup, and longest_backup_ms is their sum for the longest backup. fetch_ms to restore_ms
 // refer to the slowest host; sweep.json has every backup and host. unrecovered_ms is a lower bound of the downtime, if service
 // was still down at the end. Untested combinations of procedure and cluster size have no rows. Text that a spreadsheet would
-// treat as a formula is prefixed with an apostrophe. Each declared application has a column, which is empty unless its whole
-// outage was observed. If the drills ran a different etcd version than the user's nodes, a last column has the nodes' version.
+// treat as a formula is prefixed with an apostrophe. Each declared application has two columns: its outage, if all of it was
+// observed, and its lost records.
+// If the drills ran a different etcd version than the user's nodes, a last column has the nodes' version.
 func SweepCSV(to io.Writer, r policy.Result) error {
 	r = legible(r)
 	header := []string{
@@ -30,7 +31,7 @@ func SweepCSV(to io.Writer, r policy.Result) error {
 	header = append(header, "recovered_ms", "unrecovered_ms", "acked_writes", "lost_writes", "lost_ms", "backup_age_ms", "bound_ms", "exceeded", "drill", "longest_backup_ms")
 	applications := applicationsOf(r)
 	for _, name := range applications {
-		header = append(header, "outage_of_"+name+"_ms")
+		header = append(header, "outage_of_"+name+"_ms", "lost_records_of_"+name)
 	}
 	var nodes []string
 	if m := r.VersionMismatch; m != nil {
@@ -59,10 +60,14 @@ func applicationsOf(r policy.Result) (names []string) {
 }
 
 func applicationCells(run policy.Run, names []string) []string {
-	cells := make([]string, len(names))
+	cells := make([]string, 2*len(names))
 	for _, app := range run.Applications {
+		first := 2 * slices.Index(names, app.Name)
 		if !app.AtLeast {
-			cells[slices.Index(names, app.Name)] = strconv.FormatInt(app.Outage, 10)
+			cells[first] = strconv.FormatInt(app.Outage, 10)
+		}
+		if r := app.Records; r != nil && r.Unknown == "" {
+			cells[first+1] = strconv.FormatInt(r.Lost, 10)
 		}
 	}
 	return cells

@@ -97,12 +97,13 @@ func (p *exposition) summary(s policy.Summary) {
 		spread("phase_seconds", "Duration of a backup or recovery phase.", s.Phases[phase], 1000, with("phase", string(phase)))
 	}
 	for _, app := range s.Applications {
-		spread("application_outage_seconds", "Time during which an application's check failed.", app.Outage, 1000, with("application", app.Name))
+		spread("application_lost_records", "Records that an application acknowledged and lost.", app.LostRecords, 1, with("application", app.Name))
+		spread("application_outage_seconds", "Time during which an application did not work.", app.Outage, 1000, with("application", app.Name))
 	}
 	spread("recovery_time_seconds", "Time during which clients were without service, excluding harness overhead.", s.RecoveryTime, 1000, point)
 	spread("recovered_seconds", "Time from the fault to the first write acknowledged by the recovered cluster.", s.Recovered, 1000, point)
 	spread("lost_seconds", "Period of lost acknowledged writes, with the drills' shortened backup interval.", s.LostMS, 1000, point)
-	spread("lost_writes", "Acknowledged writes that were lost.", s.LostWrites, 1, point)
+	spread("lost_writes", "Acknowledged writes of the drill's own traffic that were lost.", s.LostWrites, 1, point)
 	spread("bound_seconds", "Maximum expected loss, with the drills' shortened backup interval.", s.BoundMS, 1000, point)
 }
 

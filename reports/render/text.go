@@ -59,8 +59,8 @@ func (s Style) header(r sections.Result) string {
 			text.WriteString(s.observation(o.Name, o))
 		}
 	}
-	return text.String() + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) + s.headerFact("never ran", r.NeverRan) +
-		s.headerFact("assumed", r.Assumed) + s.headerFact("not varied", r.NotVaried) + s.headerFact("but", r.But)
+	return text.String() + s.headerFact("other etcd", r.OtherEtcd) + s.headerFact("because", r.Because) + s.headerFact("also", r.Others) +
+		s.headerFact("hazards", r.Hazards) + s.headerFact("never ran", r.NeverRan) + s.headerFact("assumed", r.Assumed) + s.headerFact("not varied", r.NotVaried) + s.headerFact("but", r.But)
 }
 
 func (s Style) verdictWord(r sections.Result) string {

@@ -12,61 +12,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render/internal/chart"
 )
 
-// maxQuotedOutput is how many characters of a check's output a headline quotes.
-const maxQuotedOutput = 40
-
 // endedWithoutApplication reports whether the drill ended before the fault because an application did not work.
 func endedWithoutApplication(r reports.Report) bool {
 	worked := finding(r, "applications-worked")
 	return worked != nil && worked.Verdict != harness.Held
-}
-
-// outagesOf returns etcd's recovery time and outage, and then the outage of each application.
-func outagesOf(r reports.Report) []Figure {
-	figures := append(recoveryFigures(r), outageOf(r))
-	for _, app := range r.Applications {
-		f := Figure{Name: "Application", Value: bound(app.OutageOpen || app.Unseen > 0) + human(app.Outage), Notes: []string{"of outage for " + app.Name}}
-		switch {
-		case app.Outage > 0:
-		case app.OutageOpen || app.Unseen > 0:
-			f.Value = "unknown"
-			f.Class = "none"
-			f.Notes = []string{"whether " + app.Name + " had an outage"}
-		default:
-			f.Value = "no outage"
-			f.Class = "none"
-			f.Notes = []string{"for " + app.Name}
-		}
-		if app.OutageOpen && app.Outage > 0 {
-			f.Class = "bad"
-			f.Notes = append(f.Notes, "no recovery was observed")
-		}
-		if app.Unseen > 0 {
-			f.Notes = append(f.Notes, fmt.Sprintf("not checked for %s while its host %s was unavailable", human(app.Unseen), app.Host))
-		}
-		figures = append(figures, f)
-	}
-	return figures
-}
-
-// applicationSentences continues a headline with the outage of each application that came back, and its last change of output.
-func applicationSentences(r reports.Report) (text string) {
-	for _, app := range r.Applications {
-		switch {
-		case app.OutageOpen, app.Outage == 0 && app.Unseen > 0:
-		case app.Outage == 0:
-			text += fmt.Sprintf(" The application %s kept working.", app.Name)
-		case app.Unseen > 0:
-			text += fmt.Sprintf(" The application %s was down for at least %s.", app.Name, roughly(app.Outage))
-		default:
-			text += fmt.Sprintf(" The application %s was down for %s.", app.Name, roughly(app.Outage))
-		}
-		if n := len(app.Changes); n > 0 && app.ChangesMore == 0 && app.Changes[n-1].At > r.Moments[string(harness.Struck)] {
-			last := app.Changes[n-1]
-			text += fmt.Sprintf(" The check of %s now prints %q instead of %q.", app.Name, words.Clip(last.To, maxQuotedOutput), words.Clip(last.From, maxQuotedOutput))
-		}
-	}
-	return text
 }
 
 // outputChangesOf lists the changes of the checks' output.

@@ -44,6 +44,11 @@ func comparedFigures(c reports.Comparison) Section {
 	paused, doubted := false, false
 	for _, l := range c.Lines {
 		name := strings.ReplaceAll(string(l.Figure), "-", " ")
+		if l.Application != "" {
+			name += " of " + l.Application
+		} else if l.Figure == reports.LostWritesFigure {
+			name = "test writes lost"
+		}
 		value := func(whose string, v reports.Value) string {
 			if v.Is == nil {
 				caveats = append(caveats, fmt.Sprintf("%s, %s: %s", name, whose, v.Absent))

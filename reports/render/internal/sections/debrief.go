@@ -22,7 +22,7 @@ const (
 // Debrief returns the debrief of a game day as lists of plain sentences.
 func Debrief(report reports.Report) []Section {
 	c := courseOf(withUserNames(report))
-	figures := lists.Map(c.teamFigures(), func(f Figure) string { return f.Name + ": " + f.Line() })
+	figures := lists.Map(append(applicationsOf(c.Report).Figures, c.teamFigures()...), func(f Figure) string { return f.Name + ": " + f.Line() })
 
 	listed := c.setbacks(Text)
 	setbacks := lists.Map(listed.Findings, func(f Finding) string {
@@ -117,7 +117,11 @@ func (c course) teamFigures() []Figure {
 	if c.GameDay.AvoidableLoss != "" {
 		loss.Class = "bad"
 	}
-	figures := []Figure{noticed, recoveryTimeOf(c.Report), members, loss}
+	recovery := recoveryTimeOf(c.Report)
+	if len(c.Applications) > 0 {
+		recovery.Name += " of etcd"
+	}
+	figures := []Figure{noticed, recovery, members, loss}
 	if f := finding(c.Report, outageCheck); f != nil {
 		figures = append(figures, rtoFigure(*f))
 	}

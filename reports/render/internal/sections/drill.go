@@ -33,11 +33,12 @@ func Drill(o Outcome, id string, out Output) Result {
 	}
 	add := func(sections ...Section) { result.Sections = append(result.Sections, sections...) }
 
+	add(applicationsOf(r))
 	if r.GameDay != nil {
 		add(c.debrief(out)...)
 	}
 	add(scheduleOf(r), notesOf(r.Runbook), foreignKeysOf(r), failedChangesOf(r, out))
-	figures := Section{Figures: figuresOf(r), Warnings: unfitOf(r)}
+	figures := ofEtcd(r, figuresOf(r), unfitOf(r))
 	if r.GameDay != nil {
 		if out == HTML {
 			add(c.commands(), comparedWith(o.Comparison, out))
@@ -103,6 +104,7 @@ func drillHeader(r reports.Report) Result {
 	explain(&result, r)
 	explainVersion(&result, r)
 	explainLacks(&result, r)
+	result.Sentence = leadOf(r) + result.Sentence
 	if r.Strict {
 		result.Setting += ", strict"
 	}

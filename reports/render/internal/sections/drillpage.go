@@ -23,7 +23,8 @@ func (c course) page(result Result) Result {
 	if result.OtherEtcd == "" { // a pass has it among its assumptions, which are folded
 		warnings = append(warnings, otherEtcdOfAll([]Outcome{{Report: r}})...)
 	}
-	overview := []Section{{Figures: mainFigures(r), Warnings: warnings}, timeline}
+	overview := []Section{ofEtcd(r, mainFigures(r), warnings), timeline}
+	add(applicationsOf(r))
 	if r.Verdict == harness.Held {
 		add(slices.Concat(overview, remarks)...)
 	} else { // the remarks often explain the verdict

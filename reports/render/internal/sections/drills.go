@@ -90,7 +90,9 @@ func indexOf(drills []Outcome) Section {
 		{"leader", WordCell},
 	}}
 	titles := Titles(drills)
+	reportOfRow := map[int]reports.Report{}
 	for i, o := range drills {
+		reportOfRow[len(t.Rows)] = o.Report
 		seed := ""
 		if o.Seed != 0 { // a drill without a report has no seed
 			seed = fmt.Sprint(o.Seed)
@@ -105,9 +107,9 @@ func indexOf(drills []Outcome) Section {
 		t.AddRow(disaster, "", noRunbook, "", "", "", "", "")
 	}
 	if !slices.ContainsFunc(drills, func(o Outcome) bool { return isVaried(o.Report) }) {
-		return t.withoutColumn(len(t.Columns) - 1)
+		t = t.withoutColumn(len(t.Columns) - 1)
 	}
-	return t
+	return t.withApplicationColumns(3, reportOfRow)
 }
 
 // figureCells returns the measurements of a drill for its row in a table.

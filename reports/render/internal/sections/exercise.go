@@ -33,6 +33,7 @@ type exercise struct {
 	Failure    string // the simulated failure
 	Backup     fetchedBackup
 	RTO, RPO   objective
+	Figures    []reports.ApplicationFigures
 	Checks     string
 	Where      string // versions and runtime
 	Evidence   string
@@ -94,6 +95,9 @@ func (e exercise) Facts() []Fact {
 	}
 	if !e.Backup.Alone {
 		facts = append(facts, Fact{"Backup date", e.Backup.Taken}, Fact{"Revision", e.Backup.Revision}, Fact{"Content", e.Backup.Content}, Fact{"SHA-256", e.Backup.Checksum})
+	}
+	if len(e.Figures) > 0 {
+		facts = slices.Insert(facts, 0, Fact{"Applications", ApplicationsLine(e.Figures)})
 	}
 	facts = append(facts, e.Conditions...)
 	for i := range facts {
@@ -171,7 +175,7 @@ func drillExercise(r reports.Report, written string) exercise {
 	r = withUserNames(r)
 	e := exercise{
 		Kind: kindDrill, Drill: new(identity.Of(r)), Reference: r.Drill, Started: r.Started, Verdict: r.Verdict,
-		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r),
+		Followed: written, Failure: strings.Join(faultsOf(r), "; "), Backup: drilledBackup(r), Figures: r.ApplicationFigures(),
 		RTO: objective{Reached: timeReached(r)}, RPO: objective{Reached: pointReached(r.Loss)},
 		Checks: checksHeld(r.Findings, r.Strict), Findings: r.Findings, Strict: r.Strict, Why: reasonOf(r),
 		Where: ranIn(r.Firedrill, r.Etcd(), r.Runtime, len(r.MembersBefore)), Evidence: r.Directory,
@@ -208,7 +212,7 @@ func drillExercise(r reports.Report, written string) exercise {
 		e.Conditions = append(e.Conditions, Fact{"Data", "a backup that the operator supplied"})
 	}
 	if c := r.Cause; c != nil {
-		e.Why = strings.TrimSpace(fullStop(c.Text) + " " + c.Remedy)
+		e.Why = strings.TrimSpace(leadOf(r) + fullStop(c.Text) + " " + c.Remedy)
 	}
 	if g := r.GameDay; g != nil {
 		e.Kind = kindGameDay
@@ -309,11 +313,11 @@ func pointReached(l *reports.Loss) string {
 	case l == nil:
 		return "not measured"
 	case l.LostWrites == 0:
-		return "no data was lost"
+		return "none of the drill's own writes lost"
 	case l.BackTo > 0:
-		return human(l.BackTo) + " before the failure, " + words.Count(l.LostWrites, "write") + " lost"
+		return human(l.BackTo) + " before the failure, " + ownWrites(l.LostWrites) + " lost"
 	}
-	return words.Count(l.LostWrites, "write") + " lost"
+	return ownWrites(l.LostWrites) + " lost"
 }
 
 // sweepFailure names what a sweep's procedures and its runbook recover from.
@@ -332,7 +336,7 @@ func sweepExercise(r policy.Result) exercise {
 	const noTarget = "not set in the policy"
 	e := exercise{
 		RTO: objective{restoreAnswer(r), noTarget}, RPO: objective{words.Capital(lossAnswer(r)), noTarget},
-		Kind: kindSweep, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict(),
+		Kind: kindSweep, Figures: r.Applications, Subject: r.Policy.Name, Started: r.Started, Verdict: r.Verdict(),
 		Followed: strings.Join(r.Sweep.Recoveries(), ", "), Failure: sweepFailure(r.Sweep),
 		Backup: fetchedBackup{Name: "the newest backup in each drill, taken according to the policy", Alone: true}, Notes: r.Notes(),
 		Where: ranIn(r.Firedrill, r.Etcd, r.Runtime, r.Sweep.Members...),

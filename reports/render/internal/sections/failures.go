@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -69,11 +70,15 @@ func reasonFacts(o Outcome) []Fact {
 			add(*first)
 		}
 		s.addFact("to do", c.Remedy)
-		return s.Facts
+	} else {
+		s.addFact("application", ApplicationsLine(lists.Filter(r.ApplicationFigures(), reports.ApplicationFigures.IsHarmed)))
+		s.addFact("because", words.Clip(cmp.Or(r.Diagnosis, header.Because), maxScreenSentence))
 	}
-	s.addFact("because", words.Clip(cmp.Or(r.Diagnosis, header.Because), maxScreenSentence))
 	for _, o := range header.Observations {
-		add(o)
+		if header.Cause == nil || o.Name == nameLastError {
+			add(o)
+		}
 	}
+	s.addFact("hazards", presentHazards(r))
 	return s.Facts
 }

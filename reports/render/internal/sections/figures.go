@@ -27,7 +27,7 @@ func untestedRecovery(r reports.Report) []Figure {
 	return []Figure{{Name: "Recovery", Value: "not tested", Class: "none", Notes: []string{"because " + reason}}}
 }
 
-// figuresOf returns the measurements of a drill. Phases that did not occur are left out.
+// figuresOf returns etcd's measurements in a drill. Phases that did not occur are left out.
 func figuresOf(r reports.Report) []Figure {
 	if untested := untestedRecovery(r); untested != nil {
 		return untested
@@ -63,6 +63,9 @@ func unfitOf(r reports.Report) (warnings []Fact) {
 	return warnings
 }
 
+// outagesOf returns etcd's recovery time and outage.
+func outagesOf(r reports.Report) []Figure { return append(recoveryFigures(r), outageOf(r)) }
+
 func outageOf(r reports.Report) Figure {
 	f := Figure{Name: "Outage", Value: outageCell(r)}
 	switch n := len(r.Gaps); {
@@ -93,7 +96,7 @@ func lossOf(l *reports.Loss) Figure {
 	if l == nil {
 		return Figure{Name: "Loss", Value: "unknown", Class: "none", Notes: []string{"because the data could not be matched to a point in the write history"}}
 	}
-	f := Figure{Name: "Loss", Value: "none", Notes: []string{"of " + words.Count(l.AckedWrites, "acknowledged write")}}
+	f := Figure{Name: "Loss", Value: "none", Notes: []string{"of " + words.Count(l.AckedWrites, "write") + " in the drill's own traffic"}}
 	if l.LostWrites > 0 {
 		f.Value = words.Number(l.LostWrites)
 	}
@@ -105,6 +108,9 @@ func lossOf(l *reports.Loss) Figure {
 	}
 	return f
 }
+
+// ownWrites counts writes to etcd, which a reader must not take for those of an application.
+func ownWrites(n int64) string { return words.Number(n) + " of the drill's own writes" }
 
 // detectionNotes says how the fault was detected, because in a game day people notice it too.
 func detectionNotes(r reports.Report) []string {

@@ -1,9 +1,13 @@
 package sections
 
 import (
+	"cmp"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/checkdoc"
+	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // hazardSubjects describe each hazard, because its check is named after the good case.
@@ -32,6 +36,30 @@ var hazardSubjects = map[string]string{
 
 	"kubernetes-files-restored": "keys or settings of Kubernetes are lost",
 }
+
+// presentHazards names the hazards of a drill that did not pass, also the accepted ones. It leaves out one that decided the
+// verdict, which the header explains.
+func presentHazards(r reports.Report) string {
+	var present []string
+	decisive := cmp.Or(decisiveOf(r), &harness.Finding{})
+	for _, f := range r.Findings {
+		if !isPresentWeakness(f) || f.Check == decisive.Check {
+			continue
+		}
+		name := f.Check
+		if f.Accepted {
+			name += " (accepted)"
+		}
+		present = append(present, withColon(name, hazardSubjects[f.Check]))
+	}
+	if len(present) > maxDescribedHazards {
+		present = lists.Map(present, func(text string) string { return strings.Split(text, ":")[0] })
+	}
+	return strings.Join(present, "; ")
+}
+
+// maxDescribedHazards is the number of hazards up to which a line also has room for their meaning.
+const maxDescribedHazards = 2
 
 // hazardRemedy returns the first sentence of a check's remedy as a clause, or "" if the check has none.
 func hazardRemedy(check string) string {

@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
-// headline sums up a drill for somebody who does not know etcd.
+// headline sums up a drill for somebody who does not know etcd. leadOf has the sentences that come before it.
 func headline(r reports.Report) string {
 	if refused := finding(r, "procedure-refused"); refused != nil && refused.Verdict == harness.Held && r.Verdict == harness.Held {
 		return "The procedure refused to run, as expected, and changed nothing."
@@ -41,7 +41,9 @@ func headline(r reports.Report) string {
 	parts := []string{"data loss could not be determined"}
 	if l := r.Loss; l != nil {
 		parts = nil
-		if l.LostWrites == 0 {
+		if l.LostWrites == 0 && hasApplications(r) {
+			parts = append(parts, "none of the drill's own writes were lost")
+		} else if l.LostWrites == 0 {
 			parts = append(parts, "no data was lost")
 		} else if l.BackTo > 0 {
 			parts = append(parts, "data was rolled back to "+roughly(l.BackTo)+" before the failure")
@@ -60,12 +62,19 @@ func headline(r reports.Report) string {
 	default:
 		parts = append(parts, "service was down for "+downtime(r))
 	}
-	if l := r.Loss; l != nil && l.LostWrites == 1 {
+	switch l := r.Loss; {
+	case l == nil, l.LostWrites == 0:
+	case hasApplications(r):
+		parts = append(parts, "the drill's own traffic lost "+words.Count(l.LostWrites, "write"))
+	case l.LostWrites == 1:
 		parts = append(parts, "1 write was lost")
-	} else if l != nil && l.LostWrites > 1 {
+	default:
 		parts = append(parts, fmt.Sprintf("%d writes were lost", l.LostWrites))
 	}
-	text := words.Capital(strings.Join(parts, "; ")) + "." + applicationSentences(r)
+	if hasApplications(r) && len(parts) > 0 {
+		parts[0] = "in etcd, " + parts[0]
+	}
+	text := words.Capital(strings.Join(parts, "; ")) + "."
 	if k := r.Kubernetes; k != nil && k.PodsSeen() {
 		if n := len(k.DisturbedPods); n > 0 {
 			text = fmt.Sprintf("Kubernetes deleted %s after the %s%s. ", words.Count(n, "healthy pod"), recoveryWord(r), election(k)) + text
@@ -138,7 +147,7 @@ func finding(r reports.Report, check string) *harness.Finding {
 var causes = []string{
 	"data-still-there", "nothing-left-running", "manifests-sound", "procedure-refused", "procedure-completed", "certificates-valid",
 	"members-are", "every-member-serves", "service-restored", "replicas-agree", "as-safe-as-before",
-	"api-servers-ready", "controllers-act", "components-running",
+	"api-servers-ready", "controllers-act", "components-running", "records-kept", "applications-unchanged",
 }
 
 func rank(check string) int {

@@ -32,6 +32,8 @@ const (
 	nameLogged  = "etcd logged"
 	nameDown    = "down"
 	nameChanged = "changed"
+
+	nameLastError = "last error"
 )
 
 // Head returns the subject with its quote.
@@ -80,6 +82,7 @@ func observe(result *Result, r reports.Report) {
 	if facts.Logged != "" {
 		h.Observations = append(h.Observations, Observation{Name: nameLogged, Result: facts.Logged})
 	}
+	h.addLastError(r.Applications)
 	down := slices.Clone(facts.Down)
 	slices.SortStableFunc(down, func(a, b reports.Down) int { return cmp.Compare(downRank(a), downRank(b)) })
 	h.addDown(down)
@@ -148,6 +151,21 @@ func (h header) addFirstError(message string) {
 	if message != "" {
 		h.Observations = append(h.Observations, Observation{Name: nameFirst, Result: message})
 	}
+}
+
+// addLastError adds the journal of the first application that logged an error. It quotes that error, unless the part of the
+// header that fits a screen has it.
+func (h header) addLastError(applications []reports.Application) {
+	app := lists.Find(applications, func(app reports.Application) bool { return app.LastError != nil })
+	if app == nil {
+		return
+	}
+	e := app.LastError
+	o := Observation{Name: nameLastError, Subject: fmt.Sprintf("%s on %s, in %s", e.Unit, e.Host, e.File), Result: e.Text}
+	if quotes(words.Clip(h.Sentence, maxScreenSentence), e.Text) {
+		o.Result = ""
+	}
+	h.Observations = append(h.Observations, o)
 }
 
 // addFailedBefore adds a command that failed just before the recovery stopped, unless the header has quoted its error.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
@@ -23,8 +24,10 @@ func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	for _, title := range titles {
 		runs[title]++
 	}
+	reportOfRow := map[int]reports.Report{}
 	for _, i := range worstFirst(drills) {
 		o := drills[i]
+		reportOfRow[len(t.Rows)] = o.Report
 		recovery, lost, redundancy := figureCells(o)
 		if o.stoppedSafely() { // the outcome says so
 			recovery = cell(0)
@@ -50,7 +53,7 @@ func overviewOf(drills []Outcome, reservations map[int]string) Section {
 	if disasters := WithoutRunbook(drills); len(disasters) > 0 {
 		addUndrilled(words.Count(len(disasters), "other disaster"), noRunbook, strings.Join(disasters, ", "))
 	}
-	return t.compact()
+	return t.withApplicationColumns(3, reportOfRow).compact()
 }
 
 // worstFirst returns the indexes of the violated drills, then of those without a verdict, and then of those that passed.

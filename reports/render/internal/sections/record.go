@@ -18,6 +18,7 @@ const notRecorded = "not recorded"
 
 // RecordPage is a record of exercises. It is a form to print and sign, so it has a template of its own.
 type RecordPage struct {
+	Answer    RecordAnswer
 	Status    RecordStatus
 	Tables    []Section // of the status
 	Figures   []Figure
@@ -76,6 +77,7 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 	view.Caveats = countedCaveats(view.PassedDrills)
 	view.Overview = exercisesTable(all, status)
 	view.Status = status
+	view.Answer = recordAnswer(all, status)
 	view.Tables = statusTables(status, all)
 	view.Figures = recordFigures(all, status)
 	return view
@@ -84,7 +86,8 @@ func Record(exercises []document.Document, operator string, procedures map[strin
 // exercisesTable has a row for each exercise, except for the passes that the table of planned drills shows.
 func exercisesTable(all []exercise, status RecordStatus) Section {
 	table := Section{Title: "Exercises", Columns: []Column{
-		{"date", HeadingCell}, {"result", VerdictCell}, {"exercise", TextCell}, {"operator", TextCell}, {"recovery time", TextCell}, {"recovery point", TextCell},
+		{"date", HeadingCell}, {"result", VerdictCell}, {"exercise", TextCell}, {"applications", TextCell}, {"operator", TextCell},
+		{"recovery time", TextCell}, {"recovery point", TextCell},
 	}}
 	for _, e := range all {
 		if slices.ContainsFunc(status.Drills, func(r RecordRow) bool { return r.isPassOf(e) }) {
@@ -92,10 +95,11 @@ func exercisesTable(all []exercise, status RecordStatus) Section {
 			continue
 		}
 		table.Rows = append(table.Rows, Row{Link: e.ID, Cells: []string{
-			e.Day(), e.Verdict.Word(), e.Kind + ": " + e.Subject, cmp.Or(e.Operator, notRecorded), cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded),
+			e.Day(), e.Verdict.Word(), e.Kind + ": " + e.Subject, ApplicationsLine(e.Figures), cmp.Or(e.Operator, notRecorded),
+			cmp.Or(e.RTO.Reached, notRecorded), cmp.Or(e.RPO.Reached, notRecorded),
 		}})
 	}
-	return table
+	return table.compact()
 }
 
 // countedCaveats returns each hazard and note of some drills once, with the number of drills that have it.

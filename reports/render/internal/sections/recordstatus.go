@@ -3,14 +3,19 @@ package sections
 import (
 	"slices"
 
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/internal/lists"
 )
 
 // RecordStatus is the result of `firedrill status`, as the first page of a record shows it.
 type RecordStatus struct {
 	Answer  string // "": there is no plan
-	IsReady bool
+	Verdict harness.Verdict
+	System  RecordSystem
 	Facts   []Fact
+
+	Applications []reports.ApplicationFigures // the worst of the current results
 
 	Drills, Checks, Missing []RecordRow
 	MissingRuns             int // a row of Missing may stand for several

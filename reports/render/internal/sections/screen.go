@@ -22,7 +22,7 @@ const seeVerbose = "; see --verbose"
 // failureOnScreen returns the short result of a drill that did not pass: its header, the details by importance, and the
 // evidence.
 func failureOnScreen(result Result, r reports.Report) Result {
-	result.Sentence = words.Clip(result.Sentence, maxScreenSentence)
+	result.Sentence = words.Clip(result.Sentence, len(leadOf(r))+maxScreenSentence)
 	room := maxScreenFinding
 	isOnlyPossible := r.Cause != nil && r.Verdict == harness.Inconclusive
 	if r.Procedure.Outcome == "refused" || isOnlyPossible { // no other line has the reason
@@ -42,7 +42,13 @@ func failureOnScreen(result Result, r reports.Report) Result {
 		result.Others += seeVerbose
 	}
 	result.NeverRan = words.Clip(result.NeverRan, maxScreenLacks)
-	details := []Section{notesOf(r.Runbook)}
+	var hazards Section
+	if hasApplications(r) { // a hazard is often why an application fails, so it must not be left out for lack of room
+		result.Hazards = presentHazards(r)
+	} else {
+		hazards.addFact("hazards", presentHazards(r))
+	}
+	details := []Section{applicationsOf(r), notesOf(r.Runbook)}
 	if r.GameDay != nil {
 		c := courseOf(r)
 		details = append(details, c.setbacks(Screen), c.lessons(), c.team())
@@ -52,8 +58,9 @@ func failureOnScreen(result Result, r reports.Report) Result {
 		loss.Notes = nil // the header says why it is unknown
 	}
 	if !endedWithoutApplication(r) {
-		details = append(details, Section{Figures: append(outagesOf(r), loss), Warnings: unfitOf(r)}, foreignKeysOf(r))
+		details = append(details, ofEtcd(r, append(outagesOf(r), loss), unfitOf(r)), foreignKeysOf(r))
 	}
+	details = append(details, hazards)
 	details = append(details, markdownDeviations(r.Runbook)...)
 	if r.Cluster != "" { // a runbook may fail because of an assumption
 		var assumed Section
@@ -71,8 +78,8 @@ func HeldOnScreen(report reports.Report) []Result {
 	r := withUserNames(report)
 
 	isPhase := func(f Figure) bool { return slices.Contains([]string{"Detected", "Fetched", "Restored"}, f.Name) }
-	figures := Section{Figures: slices.DeleteFunc(figuresOf(r), isPhase)}
-	mainFigures := Section{Figures: slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r), kubernetesOf(r.Kubernetes))}
+	figures := ofEtcd(r, slices.DeleteFunc(figuresOf(r), isPhase), nil)
+	mainFigures := ofEtcd(r, slices.Concat(outagesOf(r), []Figure{lossOf(r.Loss)}, scheduleFigures(r), kubernetesOf(r.Kubernetes)), nil)
 	notes := Section{Sections: append([]Section{notesOf(r.Runbook), failedChangesOf(r, Screen), outputChangesOf(r)}, markdownDeviations(r.Runbook)...)}
 
 	evidence := evidenceOf(r, Screen)
@@ -80,7 +87,8 @@ func HeldOnScreen(report reports.Report) []Result {
 	evidence.Verbatim = append(evidence.Verbatim, explainCommand(lists.Find(r.Findings, isPresentWeakness))...)
 
 	results := []Result{whole}
-	for _, details := range [][]Section{{notes, figures}, {notes, mainFigures}, {mainFigures}, nil} {
+	apps := applicationsOf(r)
+	for _, details := range [][]Section{{apps, notes, figures}, {apps, notes, mainFigures}, {apps, mainFigures}, {apps}, nil} {
 		short := whole
 		short.But = Reservations(Result{}, r) // the header already shows the other caveats
 		short.Sections = slices.Concat(details, []Section{evidence})

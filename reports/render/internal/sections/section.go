@@ -32,6 +32,7 @@ type Result struct {
 	Line          int
 	Because       string   // the finding that decided a verdict other than held
 	Others        string   // the other required checks that did not pass, in one line
+	Hazards       string   // those that were present in a drill that did not pass; only on a screen, which has no section for them
 	Remedy        string   // for that finding, if no cause is known; only in HTML
 	OtherEtcd     string   // the versions of the drill and of the user's nodes, if they differ
 	NeverRan      string   // the commands of a runbook that the drill's machines could not run

@@ -18,7 +18,8 @@ import (
 // worst is the report of the slowest run, or nil if it was not found.
 func Sweep(r policy.Result, worst *reports.Report, out Output) Result {
 	groups := groupsOf(r)
-	summary := []Section{{Title: "Conditions", Facts: sweepConditions(r), Class: "conditions"}, targetsOf(r), restoreTimes(r)}
+	applications := Section{Title: "Applications", Tag: "the worst of all runs", Figures: worstOfApplications(r.Applications)}
+	summary := []Section{applications, {Title: "Conditions", Facts: sweepConditions(r), Class: "conditions"}, targetsOf(r), restoreTimes(r)}
 	var details []Section
 
 	problems := runsToLookAt(r)
@@ -167,6 +168,9 @@ func problemsOf(run policy.Run) string {
 		parts = append(parts, "firedrill broke: "+words.FirstLine(run.Broke))
 	} else if run.Verdict != harness.Held {
 		parts = append(parts, run.Verdict.Word())
+	}
+	if harmed := lists.Filter(run.Applications, reports.ApplicationFigures.IsHarmed); len(harmed) > 0 {
+		parts = append(parts, ApplicationsLine(harmed))
 	}
 	if len(run.Failed) > 0 {
 		parts = append(parts, "did not pass: "+strings.Join(run.Failed, ", "))

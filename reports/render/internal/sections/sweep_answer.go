@@ -15,7 +15,7 @@ import (
 
 // sweepAnswer says how long a restore takes, how much can be lost, and whether the targets are met.
 func sweepAnswer(r policy.Result) string {
-	answer := restoreAnswer(r) + ", and " + lossAnswer(r)
+	answer := applicationSentences("At worst, the", r.Applications) + restoreAnswer(r) + ", and " + lossAnswer(r)
 	if verdicts := targetsAnswer(r); verdicts != "" {
 		answer += ": " + verdicts + "."
 	} else {
@@ -71,7 +71,11 @@ func lossAnswer(r policy.Result) string {
 	if ms == 0 {
 		return "the possible data loss is unknown"
 	}
-	return "the policy can lose " + longDuration(ms) + " of writes (computed)"
+	writes := "writes"
+	if len(r.Applications) > 0 {
+		writes = "etcd's writes"
+	}
+	return "the policy can lose " + longDuration(ms) + " of " + writes + " (computed)"
 }
 
 // lostTooMuch returns the number of runs that lost more than their interval allows.

@@ -80,6 +80,7 @@ func (g group) phases() Section {
 // spreads shows how the times from the fault and the losses are spread over the runs of each size.
 func (g group) spreads() Section {
 	t := spreadTable("Measurements of "+g.title(), "measurement")
+	g.addApplications(&t)
 	g.addSpread(&t, "recovery time", human, func(s policy.Summary) policy.Spread { return s.RecoveryTime })
 	g.addSpread(&t, "fault → first write", human, func(s policy.Summary) policy.Spread { return s.Recovered })
 	for _, p := range g.points {
@@ -88,34 +89,31 @@ func (g group) spreads() Section {
 		}
 	}
 	g.addSpread(&t, "loss, in time", human, func(s policy.Summary) policy.Spread { return s.LostMS })
-	g.addSpread(&t, "loss, in writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
+	g.addSpread(&t, "loss, in test writes", words.Number, func(s policy.Summary) policy.Spread { return s.LostWrites })
 	g.addSpread(&t, "maximum expected loss", human, func(s policy.Summary) policy.Spread { return s.BoundMS })
 	g.addSpread(&t, policy.Outage.Words(), human, func(s policy.Summary) policy.Spread { return s.Phases[policy.Outage] })
-	for _, figure := range g.applicationFigures() {
-		g.addSpread(&t, figure, human, func(s policy.Summary) policy.Spread {
-			found := lists.Find(s.Applications, func(a policy.ApplicationSummary) bool { return applicationFigure(a) == figure })
-			return cmp.Or(found, &policy.ApplicationSummary{}).Outage
-		})
-	}
 	return t.withoutEmptyFigures()
 }
 
-// applicationFigures returns the names of the rows for the applications' outages.
-func (g group) applicationFigures() []string {
+// addApplications adds the lost records and the outage of each application.
+func (g group) addApplications(t *Section) {
 	var all []policy.ApplicationSummary
 	for _, p := range g.points {
 		if p.summary != nil {
 			all = append(all, p.summary.Applications...)
 		}
 	}
-	return lists.Distinct(all, applicationFigure)
-}
-
-func applicationFigure(a policy.ApplicationSummary) string {
-	if a.AtLeast {
-		return "outage of " + a.Name + ", at least"
+	for _, name := range lists.Distinct(all, func(a policy.ApplicationSummary) string { return a.Name }) {
+		in := func(s policy.Summary) *policy.ApplicationSummary {
+			return cmp.Or(lists.Find(s.Applications, func(a policy.ApplicationSummary) bool { return a.Name == name }), &policy.ApplicationSummary{})
+		}
+		outage := "outage of " + name
+		if slices.ContainsFunc(all, func(a policy.ApplicationSummary) bool { return a.Name == name && a.AtLeast }) {
+			outage += ", at least"
+		}
+		g.addSpread(t, "lost records of "+name, words.Number, func(s policy.Summary) policy.Spread { return in(s).LostRecords })
+		g.addSpread(t, outage, human, func(s policy.Summary) policy.Spread { return in(s).Outage })
 	}
-	return "outage of " + a.Name
 }
 
 // beyond formats a duration as a lower bound.
@@ -174,7 +172,7 @@ func growth(msPerGiB float64, measuredRange int64) string {
 func (g group) everyRun() Section {
 	t := Section{Title: "Runs of " + g.title(), Columns: []Column{
 		{"database", HeadingCell}, {"run", NumberCell}, {"verdict", VerdictCell}, {"recovery time", NumberCell}, {"outage", NumberCell}, {"redundancy", NumberCell},
-		{"lost", NumberCell}, {"expected", NumberCell}, {"lost writes", NumberCell}, {"drill took", NumberCell}, {"seed", NumberCell}, {"", TextCell},
+		{"lost", NumberCell}, {"expected", NumberCell}, {"test writes lost", NumberCell}, {"drill took", NumberCell}, {"seed", NumberCell}, {"", TextCell},
 	}}
 	for _, p := range g.points {
 		for _, r := range p.runs {

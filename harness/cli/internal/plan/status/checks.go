@@ -106,7 +106,7 @@ func (s *Status) gameDayRow(run *results.Run) Row {
 		if !isPlanned {
 			limits.RTO = s.plan.RTO
 		}
-		row.judge(withRTO(run.Drill.Findings, run.Drill, limits.RTO), run.Drill.Strict)
+		row.judge(row.withUnevaluatedChange(withRTO(run.Drill.Findings, run.Drill, limits.RTO)), run.Drill.Strict)
 	}
 	if row.State == Passed {
 		row.describePass()

@@ -168,6 +168,7 @@ func (r *Row) describePass() {
 			r.Detail += " (unreliable)"
 		}
 	}
+	r.Detail = r.afterApplications(r.Detail)
 }
 
 // measured formats a recovery time as a drill's result does.

@@ -52,26 +52,30 @@ func (r *Row) applyDrillLimits(limits Limits) {
 	for i, f := range findings {
 		findings[i].Accepted = f.Kind == harness.Hazard && (slices.Contains(limits.AcceptedHazards, f.Check) || f.Check == harness.LeaseNote)
 	}
-	r.judge(withRTO(findings, r.run.Drill, limits.RTO), limits.Strict)
+	r.judge(r.withUnevaluatedChange(withRTO(findings, r.run.Drill, limits.RTO)), limits.Strict)
 }
 
 // withRTO returns the findings that the drill would have had with another RTO. Zero means none.
 func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) []harness.Finding {
-	if r.RTO == rto.Milliseconds() || hasStopped(r) {
+	d := r.Downtime().Deciding(rto)
+	verdict := d.Judge(rto)
+	isOverlooked := rto > 0 && d.Application != "" && outcomeOf(findings, outageCheck) == harness.Held // older versions judged only etcd
+	if (r.RTO == rto.Milliseconds() && !isOverlooked) || hasStopped(r) {
 		return findings
 	}
 	if rto == 0 {
 		return withOutcome(findings, outageCheck, harness.Held, "the plan has no RTO")
 	}
 
-	d := r.Downtime()
-	verdict := d.Judge(rto)
 	detail := fmt.Sprintf("%s; the RTO is %s", measured(d.Counted().Milliseconds()), exactly(rto))
 	switch {
-	case verdict == harness.Inconclusive && d.IsIncomplete:
+	case verdict == harness.Inconclusive && (d.IsIncomplete || d.Counted() <= rto):
 		detail = "the outage was not measured"
 	case verdict == harness.Inconclusive:
 		detail += ", but other load or the recording of commands may explain the excess"
+	}
+	if d.Application != "" {
+		detail = d.Application + ": " + detail
 	}
 	return withOutcome(findings, outageCheck, verdict, detail)
 }

@@ -40,6 +40,17 @@ func (s *Status) WriteMetrics(w io.Writer) error {
 	set("ready", "1 if every planned drill and every required check has a current pass.", oneIf(s.Verdict == harness.Held))
 	set("timestamp_seconds", "When the status was computed.", float64(s.Time.Unix()))
 	if s.plan != nil {
+		lost := gauge("application_lost_records", "The most records that each application lost in a drill.", "application")
+		changed := gauge("application_output_changed", "1 if a drill changed the output of an application's check, unless that is accepted.", "application")
+		down := gauge("application_outage_seconds", "The longest outage of each application; a lower bound if it did not recover.", "application")
+		for _, a := range s.Applications {
+			name := oneLine(a.Name)
+			if a.Records != nil && a.Records.Unknown == "" {
+				lost.WithLabelValues(name).Set(float64(a.Records.Lost))
+			}
+			changed.WithLabelValues(name).Set(oneIf(a.Changed != nil && a.Changed.Kind != harness.OutputAccepted))
+			down.WithLabelValues(name).Set(duration(a.Outage).Seconds())
+		}
 		setRows("drill", s.Drills)
 		setRows("check", s.checks())
 		set("differences", "Differences between the drills and production.", float64(len(s.Differences)))

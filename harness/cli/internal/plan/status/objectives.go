@@ -10,6 +10,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
+	"github.com/etcd-firedrill/firedrill/harness/outage"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -32,11 +33,15 @@ func (p *Plan) needsRestoreTime() bool {
 }
 
 // coversSize reports whether a restore that met the RTO applies at the plan's size. A slightly smaller one needs time to spare.
-func (p *Plan) coversSize(size policy.Size, tookMS int64) bool {
+func (p *Plan) coversSize(size policy.Size, row Row) bool {
 	if size >= p.Size {
 		return true
 	}
-	return isAsLarge(size, p.Size) && !exceeds(duration(tookMS*int64(p.Size)/int64(size)), p.RTO)
+	if !isAsLarge(size, p.Size) {
+		return false
+	}
+	scaled := outage.Downtime{Total: duration(row.longestOutage() * int64(p.Size) / int64(size))}
+	return p.RTO == 0 || scaled.Judge(p.RTO) == harness.Held
 }
 
 // isAsLarge allows for a snapshot that is not of exactly the stated size.
@@ -73,7 +78,7 @@ func (s *Status) withDrillTime(row Row) Row {
 		if d.Disaster != s.plan.Measured || d.State != Passed || d.RecoveryTime <= slowest {
 			continue
 		}
-		isLarge := func(b reports.Backup) bool { return s.plan.coversSize(policy.Size(b.Bytes), d.RecoveryTime) }
+		isLarge := func(b reports.Backup) bool { return s.plan.coversSize(policy.Size(b.Bytes), d) }
 		if !s.plan.HasOwnData && (s.plan.Size == 0 || slices.ContainsFunc(d.run.Drill.Backups, isLarge)) {
 			slowest = d.RecoveryTime
 			row = Row{State: Passed, Time: d.Time, Evidence: d.Evidence, RecoveryTime: slowest, Detail: d.Detail + " in a drill with " + dataOf(d.run)}
@@ -100,7 +105,7 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 			figure = fmt.Sprintf("%s for %s of %s", measured(row.RecoveryTime), one.Size, dataOf(run))
 		}
 	}
-	row.Detail = strings.TrimSuffix(figure+"; "+row.Detail, "; ")
+	row.Detail = strings.TrimSuffix(row.afterApplications(figure)+"; "+row.Detail, "; ")
 
 	if !p.hasSizeOf(sweep, row) {
 		row.Changes = []string{"size"}
@@ -172,7 +177,7 @@ func (p *Plan) missesRTO(run policy.Run) bool {
 func (p *Plan) hasSizeOf(sweep policy.Result, row Row) bool {
 	largest := slices.Max(append([]policy.Size{0}, sweep.Sweep.Sizes...))
 	if row.State != Failed {
-		return p.coversSize(largest, row.RecoveryTime)
+		return p.coversSize(largest, row)
 	}
 	return p.Size == 0 || p.HasOwnData || isAsLarge(p.Size, largest) ||
 		slices.ContainsFunc(sweep.Runs, func(run policy.Run) bool { return isAsLarge(p.Size, run.Size) && p.missesRTO(run) })

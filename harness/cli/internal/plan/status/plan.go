@@ -33,6 +33,8 @@ type Plan struct {
 	HasJob          bool     // it names a backup job
 	HasStarterJob   bool     // its backup job is not from the nodes, which may lack it
 	MemberNames     []string // nil for a built-in cluster
+	MemberHosts     []string
+	Applications    []string // the names of those that the cluster declares
 
 	// Drills have the fields that identify each drill, and today's checksums in their Batch.
 	Drills         []reports.Report

@@ -54,6 +54,12 @@ func (p *Plan) SetObjectives(plan planfile.Plan) error {
 func (p *Plan) SetCluster(cluster *layout.Cluster) {
 	p.HasJob = cluster.Job != nil
 	p.HasStarterJob = cluster.HasStarterJob()
+	for _, m := range cluster.Members {
+		p.MemberHosts = append(p.MemberHosts, m.Hostname)
+	}
+	for _, app := range cluster.Applications {
+		p.Applications = append(p.Applications, app.Name)
+	}
 	if slices.Contains(layout.Builtins, cluster.Name) {
 		return
 	}

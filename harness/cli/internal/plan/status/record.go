@@ -52,7 +52,13 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 	}
 
 	page.Answer = s.answer()
-	page.IsReady = s.Verdict == harness.Held
+	page.Verdict = s.Verdict
+	if s.Verdict == harness.Held && s.plan.isExample() {
+		page.Answer += "; no real backup was restored"
+		page.Verdict = harness.Inconclusive
+	}
+	page.Applications = s.Applications
+	page.System = render.RecordSystem{Cluster: s.plan.Cluster.Path, Hosts: s.plan.MemberHosts, Applications: s.plan.Applications}
 	for _, row := range s.Drills {
 		page.Drills = append(page.Drills, s.recordRow(row))
 	}
@@ -113,14 +119,45 @@ func (s *Status) recordRow(row Row) render.RecordRow {
 
 // recordFacts returns the statements of the first page.
 func (s *Status) recordFacts() []note {
-	facts := []note{{"Data", s.describeData()}, {"Recovery point", s.describeRecoveryPoint()}}
+	facts := []note{{"Recovery point", s.describeRecoveryPoint()}, {"Data", s.describeData()}}
 	if s.plan == nil {
 		return facts
 	}
 
-	return append(facts,
-		note{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster.Path, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
-		note{"Runbooks today", s.describeRunbooks()})
+	return slices.Concat([]note{{"Backup", s.describeBackup()}, {"Recovery time", s.describeRecoveryTime()}}, facts, []note{
+		{"Plan", fmt.Sprintf("%s with the cluster %s, as of %s", s.Plan, s.plan.Cluster.Path, s.Time.UTC().Format("2006-01-02 15:04 UTC"))},
+		{"Runbooks today", s.describeRunbooks()},
+	})
+}
+
+func (s *Status) describeBackup() string {
+	row := s.Rehearsal
+	if row.State != Passed {
+		return strings.TrimSuffix(fmt.Sprintf("No current restore test has passed (%s): %s", row.State, row.fullDetail()), ": ") + "."
+	}
+	return fmt.Sprintf("A restore test passed on %s: %s.", day(row.Time), row.Detail)
+}
+
+// describeRecoveryTime gives etcd's slowest recovery in the drills that passed, and that at the plan's size.
+func (s *Status) describeRecoveryTime() string {
+	var slowest int64
+	for _, row := range s.Drills {
+		if row.State == Passed {
+			slowest = max(slowest, row.RecoveryTime)
+		}
+	}
+
+	text := "No drill with a current pass has measured it."
+	if slowest > 0 {
+		text = "etcd was down for up to " + measured(slowest) + " in the drills that passed."
+	}
+	if row := s.RestoreTime; row.State == Passed && row.run != nil {
+		text += " Policy measurement: " + row.Detail + "."
+	}
+	if s.plan.RTO > 0 {
+		text += " The RTO is " + exactly(s.plan.RTO) + "."
+	}
+	return text
 }
 
 func (s *Status) describeRunbooks() string {
@@ -200,10 +237,10 @@ func (s *Status) describeRecoveryPoint() string {
 	text := "Unknown, because no drill has read the schedule of the current backup job."
 	if run != nil {
 		schedule := scheduleOf(run)
-		text = fmt.Sprintf("Up to %s of writes can be lost, plus the duration of a backup, by the schedule of the backup job (%s).",
+		text = fmt.Sprintf("Up to %s of etcd's writes can be lost, plus the duration of a backup, by the schedule of the backup job (%s).",
 			exactly(duration(schedule.RarestInterval)), strings.Join(schedule.Lines, "; "))
 	} else if s.plan != nil && s.plan.Interval > 0 {
-		text = "Up to " + exactly(s.plan.Interval) + " of writes can be lost, by the backup interval that the plan states. No drill has confirmed it."
+		text = "Up to " + exactly(s.plan.Interval) + " of etcd's writes can be lost, by the backup interval that the plan states. No drill has confirmed it."
 	}
 	if s.plan != nil && s.plan.RPO > 0 {
 		text += " The RPO is " + exactly(s.plan.RPO) + "."

@@ -11,6 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -33,19 +34,22 @@ var states = []State{Passed, Expired, NeverRun, Changed, Inconclusive, Missing, 
 
 // Row is the state of a planned drill or of another check.
 type Row struct {
-	Name         string    `json:"name"`
-	State        State     `json:"state"`
-	Time         time.Time `json:"time,omitzero"` // when its run began
-	Detail       string    `json:"detail,omitempty"`
-	Advice       string    `json:"advice,omitempty"`        // a change that resolves an open row
-	Changes      []string  `json:"changes,omitempty"`       // the inputs that differ from those of its run
-	ChangedFiles []string  `json:"changed_files,omitempty"` // relative to the plan
-	Evidence     string    `json:"evidence,omitempty"`
+	Name  string    `json:"name"`
+	State State     `json:"state"`
+	Time  time.Time `json:"time,omitzero"` // when its run began
+
+	Applications []reports.ApplicationFigures `json:"applications,omitempty"` // in its run
+
+	Detail       string   `json:"detail,omitempty"`
+	Advice       string   `json:"advice,omitempty"`        // a change that resolves an open row
+	Changes      []string `json:"changes,omitempty"`       // the inputs that differ from those of its run
+	ChangedFiles []string `json:"changed_files,omitempty"` // relative to the plan
+	Evidence     string   `json:"evidence,omitempty"`
 
 	Disaster      string `json:"disaster,omitempty"`
 	Runbook       string `json:"runbook,omitempty"`
-	RunbookSHA256 string `json:"runbook_sha256,omitempty"` // of today's file; see AddRunbookChecksums
-	RecoveryTime  int64  `json:"recovery_time_ms,omitempty"`
+	RunbookSHA256 string `json:"runbook_sha256,omitempty"`   // of today's file; see AddRunbookChecksums
+	RecoveryTime  int64  `json:"recovery_time_ms,omitempty"` // of etcd
 	// Ignored is set for a check that is shown, but does not affect the verdict.
 	Ignored bool `json:"ignored,omitempty"`
 
@@ -65,6 +69,9 @@ type Status struct {
 	Time    time.Time       `json:"time"`
 	Plan    string          `json:"plan"`
 	Verdict harness.Verdict `json:"verdict"`
+
+	// Applications has the worst figures of the drills and of the sweep, except for outdated passes.
+	Applications []reports.ApplicationFigures `json:"applications,omitempty"`
 
 	Drills        []Row `json:"drills"`
 	Obstacles     []Row `json:"obstacles,omitempty"`   // the runbooks that cannot run on the nodes
@@ -130,6 +137,7 @@ func Compute(ctx context.Context, plan *Plan, stored *results.Collection, now ti
 	s.ClusterDiff = s.clusterDiffRow()
 	s.GameDay = s.gameDayRow(s.lastGameDay())
 	s.MissingRuns = s.missingRuns(gaps)
+	s.Applications = s.worstApplications()
 	s.Verdict = s.verdict()
 	s.Next = s.nextCommand()
 	return s, nil
@@ -201,6 +209,11 @@ func rowOf(name string, run *results.Run) Row {
 	}
 
 	row := Row{Name: name, State: stateOfVerdict[run.Verdict()], Time: run.Started(), Evidence: run.File, run: run}
+	if run.Drill != nil {
+		row.Applications = run.Drill.ApplicationFigures()
+	} else if run.Sweep != nil {
+		row.Applications = run.Sweep.Applications
+	}
 	switch {
 	case run.Absence == results.Deleted:
 		row.State = Missing

@@ -33,6 +33,12 @@ func (s *Status) Text(style render.Style) string {
 			}
 		}
 	}
+	if applications := s.applicationLines(); len(applications) > 0 {
+		lines = append(lines, "What happens to the applications, at worst?")
+		for _, line := range applications {
+			lines = append(lines, "  "+oneLine(line))
+		}
+	}
 	group("Do the runbooks work?", s.testCommand(), slices.Concat(s.Drills, s.Obstacles)...)
 	group("Is there a backup?", s.backupCommand(), s.Rehearsal, s.RecoveryPoint)
 	if len(s.Differences) > 0 {
@@ -61,7 +67,7 @@ func (s *Status) answer() string {
 	}
 	word := map[harness.Verdict]string{harness.Held: "READY", harness.Violated: "NOT READY", harness.Inconclusive: "NOT PROVEN"}[s.Verdict]
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s: %d of %s passed and current", word, passed, words.Count(len(s.Drills), "drill"))
+	fmt.Fprintf(&text, "%s: %s%d of %s passed and current", word, harness.Printable(describeHarm(s.Applications)), passed, words.Count(len(s.Drills), "drill"))
 	if len(s.Obstacles) > 0 {
 		text.WriteString("; a runbook cannot run on your nodes")
 	}
@@ -83,12 +89,16 @@ func (s *Status) answer() string {
 	return text.String()
 }
 
-// fullDetail also names the changes since a run that did not pass.
+// fullDetail also names the harm to applications in a drill that did not pass, and the changes since its run.
 func (r Row) fullDetail() string {
-	if r.State == Changed || r.isCurrent || len(r.Changes) == 0 {
-		return r.Detail
+	detail := r.Detail
+	if (r.State == Failed || r.State == Inconclusive) && r.run != nil && r.run.Drill != nil {
+		detail = describeHarm(r.Applications) + detail
 	}
-	return "(changed since: " + r.describeChanges() + ") " + r.Detail
+	if r.State == Changed || r.isCurrent || len(r.Changes) == 0 {
+		return detail
+	}
+	return "(changed since: " + r.describeChanges() + ") " + detail
 }
 
 func (s *Status) line(row Row, style render.Style) string {
