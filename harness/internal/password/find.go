@@ -22,7 +22,7 @@ type candidates struct{ words, enclosed, settings []candidate }
 func (f file) findCandidates() candidates {
 	all := candidates{words: f.match(rules...), enclosed: f.match(enclosed...), settings: f.match(settings...)}
 	if f.language == data {
-		lines := slices.DeleteFunc(f.match(lineSetting), func(c candidate) bool { return hasCommand.MatchString(f.value(c.span)) })
+		lines := slices.DeleteFunc(f.match(lineSetting, flowSetting), func(c candidate) bool { return hasCommand.MatchString(f.value(c.span)) })
 		all.settings = append(all.settings, lines...)
 	}
 	return all

@@ -69,6 +69,7 @@ func TestRedactReplacesOnlySecrets(t *testing.T) {
 		"machine ftp.example login ops password «sesame»\nstats auth admin:«pw»\nA=b",
 		"- name: bgp_peers\n  value: 192.0.2.1:65000:«sesame»:false,192.0.2.2:65000::false",
 		"superuser: {username: ops, password: «pw»}",
+		`a: {username: ops, password: '«a b, c»'}` + "\n" + `b: {password: "«a} b»", name: b}` + "\nc: { password: «a b» }",
 		"0 * * * * root /opt/backup && curl -fsS https://ping.example/«UUID»",
 		sh + `mc alias set s https://s3.example ops «sesame»; mc config host add s "$URL" "$ID" '«pw»'`,
 		sh + `azcopy copy a "https://a.blob.example/b?sv=2022-11-02&sig=«ab%2Bc%3D»&sp=rw"`,

@@ -112,6 +112,8 @@ var (
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line, unless a command follows.
 	lineSetting = rule{[]string{"=", ": "}, none, lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)}
+	// flowSetting is like lineSetting, for a mapping of YAML on one line.
+	flowSetting = rule{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+|[a-z]+): +("(?:\\.|[^"\\\n])*"|(?:'[^'\n]*')+|[^{},"'\n]*[^{},"'\s])`)}
 	hasCommand  = lazyregexp.New(`^\S+ .*(\s--?[a-zA-Z]|\s["']?[$/]\w|\s[|>])|; *export `)
 	yamlBlock   = lazyregexp.New(`^[|>][+-]?\n *`)
 
