@@ -45,13 +45,13 @@ func ourContext(role string) ([]byte, error) {
 }
 
 // buildOurs builds firedrill's Dockerfile for a role, such as "host", on a base image, and returns the tag. The parameter what
-// names the image in messages.
-func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string) (string, error) {
+// names the image in messages, and args are NAME=VALUE.
+func (r *Runtime) buildOurs(ctx context.Context, role, what, baseID string, args ...string) (string, error) {
 	content, err := ourContext(role)
 	if err != nil {
 		return "", err
 	}
-	tag, err := r.build(ctx, role, what, baseID, content)
+	tag, err := r.buildSection(ctx, role, what, baseID, content, dockerconfig.Build{Args: args})
 	if err != nil {
 		return "", hint.Add(err, "the build requires a Debian 12 base image, and access to a Debian mirror for missing packages: "+
 			"pass another image with --base-image, or set \"proxies\" in ~/.docker/config.json if the mirror is behind a proxy")

@@ -78,6 +78,9 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	if of.HasStarterJob() {
 		image.Programs = append(image.Programs, "age", "age-keygen")
 	}
+	if role != "workstation" && of.PatroniVersion() != "" {
+		image.Programs = append(image.Programs, "patroni", "patronictl", "psql", "pg_isready", "pg_dump", "pg_basebackup", layout.PatroniCommand)
+	}
 	if buildDir != "" {
 		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
 	}

@@ -98,6 +98,12 @@ func (r *Runtime) buildHost(ctx context.Context, baseID string, of *layout.Clust
 	if err == nil && of.Dockerd != nil {
 		tag, err = r.buildOurs(ctx, "docker", "the host image with Docker", tag)
 	}
+	if version := of.PatroniVersion(); err == nil && version != "" {
+		tag, err = r.buildOurs(ctx, "patroni", "the host image with Patroni "+version, tag, "VERSION="+version)
+		if version != layout.DebianPatroni {
+			err = hint.Add(err, "this version of Patroni comes from PyPI; to use Debian's, set system.patroni to %s in cluster.yaml", layout.DebianPatroni)
+		}
+	}
 	if err != nil || of.BuildDir == "" {
 		return tag, err
 	}

@@ -14,7 +14,28 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
+
+const (
+	// DebianPatroni is the version in Debian 12.
+	DebianPatroni = "3.0.2"
+	// PatroniCommand writes to the test database and checks it. Only a drill's hosts have it.
+	PatroniCommand = "firedrill-patroni"
+)
+
+// IsPatroniVersion reports whether text is a valid system.patroni.
+func IsPatroniVersion(text string) bool {
+	return text != "" && text[0] != 'v' && version.MatchString(text)
+}
+
+// PatroniVersion returns the first system.patroni of the hosts, which share one image, or "".
+func (c *Cluster) PatroniVersion() (first string) {
+	for _, m := range c.Hosts() {
+		first = cmp.Or(first, m.System.Patroni)
+	}
+	return first
+}
 
 // Patroni is a cluster of Patroni that keeps its state in etcd.
 type Patroni struct {
@@ -29,6 +50,7 @@ type PatroniNode struct {
 	Unit           string // such as patroni.service
 	Program        string // the path by which the unit starts Patroni
 	User           string // runs the unit
+	WorkingDir     string
 	SettingsPath   string // the file or the directory that Patroni gets as its argument; "" if it has only variables
 	// Unsupported completes "Patroni ..." with why the node is in no cluster of Patronis, or is "".
 	Unsupported string
@@ -40,7 +62,9 @@ type PatroniNode struct {
 	EtcdUser, EtcdPassword string           // "": it does not log in with a password
 	TLS                    harness.TLSFiles // CA, ClientCert and ClientKey for etcd
 
-	Settings PatroniSettings
+	Settings      PatroniSettings
+	SettingsFiles []string          // the files at SettingsPath, in the order in which Patroni reads them
+	Variables     map[string]string // the setting of each PATRONI_ variable of the unit
 }
 
 // Patronis returns the clusters of Patroni among the hosts' services, by prefix.
@@ -111,11 +135,13 @@ func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
 	if p.Program, p.SettingsPath = n.findPatroniCall(args); p.Program == "" {
 		return p, false
 	}
+	p.WorkingDir = path.Join("/", strings.TrimLeft(s.last("WorkingDirectory").value, "-~"))
 	if p.SettingsPath != "" && !path.IsAbs(p.SettingsPath) {
-		p.SettingsPath = path.Join("/", strings.TrimLeft(s.last("WorkingDirectory").value, "-~"), p.SettingsPath)
+		p.SettingsPath = path.Join(p.WorkingDir, p.SettingsPath)
 	}
-	if p.Settings, err = n.readPatroniSettings(p.SettingsPath, env); cmp.Or(envErr, err) != nil {
-		p.Unsupported = "has settings that cannot be read: " + cmp.Or(envErr, err).Error()
+	if err := cmp.Or(envErr, p.readSettings(n, env)); err != nil {
+		problem, _ := hint.Cut(err.Error())
+		p.Unsupported = "has settings that cannot be read: " + problem
 		return p, true
 	}
 	p.applySettings()
@@ -137,12 +163,12 @@ func packagedPatroniUnit(unit string) (_ File, found bool) {
 // findPatroniCall returns the program and the argument of Patroni in a command line, or in the shell script that it runs.
 func (n *node) findPatroniCall(args []string) (program, settings string) {
 	calls := shellscan.Of(args)
-	if script, found := n.file(etcdstart.FileOf(args)); found && !isPatroniProgram(script.Path) {
+	if script, found := n.file(etcdstart.FileOf(args)); found && !IsPatroniProgram(script.Path) {
 		calls = append(calls, shellscan.Calls(script.text())...)
 	}
 	for _, call := range calls {
 		words := append([]string{call.Path}, call.Args...)
-		at := slices.IndexFunc(words, isPatroniProgram)
+		at := slices.IndexFunc(words, IsPatroniProgram)
 		if at < 0 || (at > 0 && !strings.HasPrefix(call.Program, "python")) {
 			continue
 		}
@@ -154,7 +180,8 @@ func (n *node) findPatroniCall(args []string) (program, settings string) {
 	return program, settings
 }
 
-func isPatroniProgram(name string) bool {
+// IsPatroniProgram reports whether a path has the name of Patroni's program.
+func IsPatroniProgram(name string) bool {
 	return strings.TrimSuffix(path.Base(name), ".py") == "patroni"
 }
 
@@ -214,4 +241,31 @@ func (p PatroniNode) Address(section string) (host, port string) {
 		host = p.Hostname
 	}
 	return host, cmp.Or(u.Port(), map[string]string{"restapi": "8008", "postgresql": "5432"}[section])
+}
+
+// DataDir returns PostgreSQL's data directory.
+func (p PatroniNode) DataDir() string {
+	dir := cmp.Or(p.Settings["postgresql.data_dir"], "/var/lib/postgresql/"+p.Unit)
+	if path.IsAbs(dir) {
+		return path.Clean(dir)
+	}
+	return path.Join(p.WorkingDir, dir)
+}
+
+// DynamicSettingsFile returns the path of Patroni's copy of the settings that it keeps in etcd.
+func (p PatroniNode) DynamicSettingsFile() string {
+	return path.Join(p.DataDir(), "patroni.dynamic.json")
+}
+
+// Serves reports whether a URL leads to the member's etcd, for a client on the host with the name from.
+func (m Member) Serves(endpoint, from string) bool {
+	host, port := hostAndPort(endpoint)
+	isHost := slices.Contains(m.Names(), host) || host == m.Address.String() || (from == m.Hostname && isLoopback(host))
+	urls := []string{m.ClientURL}
+	for _, flag := range m.Flags {
+		if name, value, _ := strings.Cut(flag, "="); strings.HasPrefix(name, "listen-client-") {
+			urls = append(urls, strings.Split(value, ",")...)
+		}
+	}
+	return isHost && slices.ContainsFunc(urls, func(own string) bool { _, ownPort := hostAndPort(own); return ownPort == port })
 }

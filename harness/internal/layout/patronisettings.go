@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -19,40 +18,74 @@ func (s PatroniSettings) HasSection(key string) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(s)), func(name string) bool { return strings.HasPrefix(name, key+".") })
 }
 
-// readPatroniSettings reads a file or the YAML files of a directory, and then the variables. See Config in Patroni's config.py.
-func (n *node) readPatroniSettings(name string, env map[string]string) (PatroniSettings, error) {
+// IsOn reports whether a setting is true.
+func (s PatroniSettings) IsOn(key string) bool {
+	return slices.Contains([]string{"true", "yes", "on", "1"}, strings.ToLower(s[key]))
+}
+
+// readSettings reads a file or the YAML files of a directory, and then the variables: see Config in Patroni's config.py. The
+// settings that Patroni keeps in etcd replace bootstrap.dcs, which was only their first version.
+func (p *PatroniNode) readSettings(n *node, env map[string]string) error {
 	var files []File
-	if f, found := n.file(name); found {
+	if f, found := n.file(p.SettingsPath); found {
 		files = []File{f}
-	} else if name != "" {
-		files = slices.Concat(n.glob(name+"/*.yml"), n.glob(name+"/*.yaml"))
+	} else if p.SettingsPath != "" {
+		files = slices.Concat(n.glob(p.SettingsPath+"/*.yml"), n.glob(p.SettingsPath+"/*.yaml"))
 		slices.SortFunc(files, func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 	}
+	for _, f := range files {
+		p.SettingsFiles = append(p.SettingsFiles, f.Path)
+	}
 	const whole = "PATRONI_CONFIGURATION"
-	if len(files) == 0 && env[whole] != "" {
+	usesWhole := len(files) == 0 && env[whole] != ""
+	if usesWhole {
 		files = []File{{Path: whole, Content: []byte(env[whole])}}
-		env = nil
 	}
 
-	s := PatroniSettings{}
+	p.Settings = PatroniSettings{}
+	p.Variables = map[string]string{}
 	for _, f := range files {
-		var top yaml.Node
-		if yaml.Unmarshal(f.Content, &top) != nil {
-			return nil, fmt.Errorf("%s is not valid YAML", f.Path) // the library's message may quote a secret
-		}
-		for _, document := range top.Content {
-			s.add("", document, 0)
+		if err := p.Settings.addFile("", f); err != nil {
+			return err
 		}
 	}
 	for variable, value := range env {
 		if key, found := strings.CutPrefix(variable, "PATRONI_"); found && value != "" && variable != whole {
-			s.addVariable(strings.ToLower(key), value)
+			p.Variables[variable] = settingOfVariable(strings.ToLower(key))
+			if strings.HasSuffix(variable, "_HOSTS") {
+				value = strings.Join(strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune("[], '\"", r) }), ",")
+			}
+			if !usesWhole {
+				p.Settings[p.Variables[variable]] = value
+			}
 		}
 	}
-	if len(files) == 0 && name != "" && s["scope"] == "" {
-		return nil, fmt.Errorf("%s is missing", path.Clean(name))
+	if len(files) == 0 && p.SettingsPath != "" && p.Settings["scope"] == "" {
+		return fmt.Errorf("%s is missing", p.SettingsPath)
 	}
-	return s, nil
+
+	if dynamic, found := n.file(p.DynamicSettingsFile()); found {
+		p.Settings.remove("bootstrap.dcs")
+		return p.Settings.addFile("bootstrap.dcs", dynamic)
+	}
+	return nil
+}
+
+// addFile adds the settings of a file below a key.
+func (s PatroniSettings) addFile(key string, f File) error {
+	var top yaml.Node
+	if yaml.Unmarshal(f.Content, &top) != nil {
+		return fmt.Errorf("%s is not valid YAML", f.Path) // the library's message may quote a secret
+	}
+	for _, document := range top.Content {
+		s.add(key, document, 0)
+	}
+	return nil
+}
+
+// remove removes a setting, or those below it.
+func (s PatroniSettings) remove(key string) {
+	maps.DeleteFunc(s, func(name, _ string) bool { return strings.HasPrefix(name+".", key+".") })
 }
 
 // maxPatroniDepth ends a loop of YAML aliases. The deepest setting is bootstrap.dcs.postgresql.parameters.NAME.
@@ -63,7 +96,7 @@ func (s PatroniSettings) add(key string, value *yaml.Node, depth int) {
 	switch value = cmp.Or(value.Alias, value); {
 	case depth > maxPatroniDepth:
 	case value.Tag == "!!null":
-		maps.DeleteFunc(s, func(name, _ string) bool { return strings.HasPrefix(name+".", key+".") })
+		s.remove(key)
 	case value.Kind == yaml.MappingNode:
 		for pair := range slices.Chunk(value.Content, 2) {
 			below := strings.TrimPrefix(key+"."+pair[0].Value, ".")
@@ -83,19 +116,16 @@ func (s PatroniSettings) add(key string, value *yaml.Node, depth int) {
 	}
 }
 
-// addVariable sets the setting that a variable stands for. key is its name in lower case, without "patroni_".
-func (s PatroniSettings) addVariable(key, value string) {
-	switch section, name, _ := strings.Cut(key, "_"); {
-	case name == "":
+// settingOfVariable returns the setting that a variable stands for. name is in lower case, without "patroni_".
+func settingOfVariable(name string) string {
+	switch section, rest, _ := strings.Cut(name, "_"); {
+	case rest == "":
+		return name
 	case slices.Contains([]string{"superuser", "replication", "rewind"}, section):
-		key = "postgresql.authentication." + section + "." + name
-	case section == "restapi" && (name == "username" || name == "password"):
-		key = "restapi.authentication." + name
+		return "postgresql.authentication." + section + "." + rest
+	case section == "restapi" && (rest == "username" || rest == "password"):
+		return "restapi.authentication." + rest
 	default:
-		key = section + "." + name
+		return section + "." + rest
 	}
-	if strings.HasSuffix(key, ".hosts") && strings.HasPrefix(value, "[") {
-		value = strings.Trim(value, "[]")
-	}
-	s[key] = value
 }

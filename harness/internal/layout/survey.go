@@ -58,6 +58,9 @@ func (s *Survey) Files() []File {
 	return slices.SortedFunc(maps.Values(s.files), func(a, b File) int { return strings.Compare(a.Path, b.Path) })
 }
 
+// Merge adds the files of another survey of the same node.
+func (s *Survey) Merge(other *Survey) { maps.Copy(s.files, other.files) }
+
 func (s *Survey) node() *node {
 	return &node{Hostname: s.hostname, Aliases: s.aliases, cluster: &Cluster{}, files: s.files, fetch: s.Add}
 }

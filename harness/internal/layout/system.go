@@ -25,6 +25,8 @@ type System struct {
 	Mounts map[string]string
 	// Utilities lists those of the package's Utilities that the node has. It is empty but not nil if it has none.
 	Utilities []string
+	// Patroni is the version of Patroni that the host gets, with a test database.
+	Patroni string
 
 	// These fields do not change a drill's host.
 	Missing []string // the RequiredPrograms and PodPrograms that the node lacks
@@ -78,6 +80,7 @@ func (s System) validate(check func(key string, valid func(string) bool, noun st
 	check("sh", oneOf("bash", "dash"), "a supported shell: use bash or dash", s.Sh)
 	check("utilities", isUtility, "one of "+strings.Join(Utilities(), ", "), s.Utilities...)
 	check("missing", isStarterProgram, "one of "+strings.Join(slices.Concat(RequiredPrograms, PodPrograms), ", "), s.Missing...)
+	check("patroni", IsPatroniVersion, "a version of Patroni, such as "+DebianPatroni, cmp.Or(s.Patroni, DebianPatroni))
 	check("sudo", isSudo, "one of passwordless, password, denied, missing", string(s.Sudo))
 	for _, dir := range slices.Sorted(maps.Keys(s.Mounts)) {
 		check("mounts", func(dir string) bool { return IsMountPath(path.Clean(dir)) }, "the absolute path of a mount point, such as /var/lib/etcd", dir)
@@ -108,6 +111,7 @@ func (s System) or(all System) System {
 	s.Cron = cmp.Or(s.Cron, all.Cron)
 	s.CronPath = cmp.Or(s.CronPath, all.CronPath)
 	s.Sh = cmp.Or(s.Sh, all.Sh)
+	s.Patroni = cmp.Or(s.Patroni, all.Patroni)
 	return s
 }
 

@@ -102,7 +102,11 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	if err != nil {
 		return realhost.Setup{}, err
 	}
+	patronis := m.PatroniNodes()
 	for _, f := range m.Files {
+		if isInDatabase(f, patronis) {
+			continue
+		}
 		whole, err := f.Whole()
 		if err != nil {
 			return realhost.Setup{}, err
@@ -133,6 +137,14 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 	}
 	args := []string{strings.Join(login.users(m), " "), m.Unit, cmp.Or(m.User, "root"), m.Group}
 	script := firstBootScript + mountPoints(m) + system(m, machines, login.User)
+	if m.Host != realhost.Workstation {
+		testFiles, commands, err := patroni(m, machines)
+		if err != nil {
+			return realhost.Setup{}, err
+		}
+		files = append(files, testFiles...)
+		script += commands
+	}
 	if m.Components != nil {
 		number := slices.IndexFunc(machines, func(other layout.Member) bool { return other.Host == m.Host })
 		script += fmt.Sprintf("pods=100.127.%d.0/24\n", 254-number)

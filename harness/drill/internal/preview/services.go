@@ -14,7 +14,13 @@ func (r *review) summarizeServices(ctx context.Context) {
 	var running, standIns, idle, unknown []string
 	var services []layout.Service
 	for _, m := range r.cluster.Hosts() {
-		services = append(services, m.Services...)
+		for _, s := range m.Services {
+			if m.System.Patroni != "" && slices.ContainsFunc(m.PatroniNodes(), func(p layout.PatroniNode) bool { return p.Unit == s.Unit }) {
+				running = append(running, s.Unit+", with a test database")
+			} else {
+				services = append(services, s)
+			}
+		}
 		for _, unit := range m.Idle {
 			if !slices.Contains(m.Prerequisites, unit) {
 				idle = append(idle, unit)

@@ -20,10 +20,9 @@ const loginVariable = "ETCDCTL_USER"
 
 // logins is what the requests to etcd have shown about a node's clients.
 type logins struct {
-	candidates    []harness.TLSFiles   // for operator
-	operator      harness.TLSFiles     // the certificate of the operator's tools
-	certificates  []layout.Certificate // those of the applications and jobs
-	patroniLogins []layout.PatroniNode
+	candidates   []harness.TLSFiles   // for operator
+	operator     harness.TLSFiles     // the certificate of the operator's tools
+	certificates []layout.Certificate // those of the applications and jobs
 
 	knowsOperator, knowsCertificates    bool
 	authError, peersError, versionError error    // why these are unknown
@@ -170,7 +169,7 @@ var redactedLogin = lazyregexp.New(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):`
 func passwords(nodes []*node) map[string]string {
 	users := map[string]string{"root": password.Redacted}
 	for _, n := range nodes {
-		for _, p := range n.patroniLogins {
+		for _, p := range n.patronis {
 			if p.EtcdUser != "" {
 				users[p.EtcdUser] = password.Redacted
 			}

@@ -105,7 +105,7 @@ func (e securedEtcd) issue(stem, commonName string) {
 func importBoth(t *testing.T) (text string, c *layout.Cluster) {
 	t.Helper()
 	must(t, os.RemoveAll("out"))
-	text, err := run(t, Options{Add: []string{"patroni.service", "/etc/patroni/config.yml"}}, "a", "b")
+	text, err := run(t, Options{}, "a", "b")
 	must(t, err)
 	c, err = layout.Load("out", 0, nil)
 	must(t, err)
@@ -158,7 +158,7 @@ func TestPatronisCertificateIsRecordedWithWhatEtcdThinksOfIt(t *testing.T) {
 	edit(t, "b/pki/app.crt", "", content("b/pki/app.key")) // a file with both must not leave the node
 
 	text, c := importBoth(t)
-	wantIn(t, text, "b: Patroni's login to etcd works")
+	wantIn(t, text, "b: the login of patroni.service to etcd works")
 	g.Expect(c.Others[0].Certificates).To(ConsistOf(want))
 	g.Expect(c.Auth.Passwords).To(HaveKey("patroni"))
 

@@ -18,17 +18,11 @@ import (
 
 // findCertificates describes the certificates of the node's applications and jobs, and tries Patroni's login.
 func (n *node) findCertificates() {
-	host := layout.Member{Hostname: n.hostname, Files: n.survey.Files()}
-	for _, unit := range sortedKeys(n.serviceStates) {
-		host.Services = append(host.Services, layout.Service{Unit: unit})
-	}
-	n.patroniLogins = slices.DeleteFunc(host.PatroniNodes(), func(p layout.PatroniNode) bool { return p.Unsupported != "" })
-
 	all := slices.Clone(n.copied.Member.Certificates)
 	add := func(c harness.TLSFiles, isPrivate bool) {
 		all = append(all, layout.Certificate{CA: c.CA, Cert: c.ClientCert, Key: cmp.Or(c.ClientKey, c.ClientCert), Private: isPrivate})
 	}
-	for _, p := range n.patroniLogins {
+	for _, p := range n.patronis {
 		add(p.TLS, false) // Patroni has its own user
 	}
 	for _, c := range n.certificatesInFiles() {
@@ -44,7 +38,7 @@ func (n *node) findCertificates() {
 			n.addCertificate(c)
 		}
 	}
-	for _, p := range n.patroniLogins {
+	for _, p := range n.patronis {
 		n.tryPatroni(p)
 	}
 }
@@ -127,7 +121,7 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 	}
 	switch {
 	case strings.Contains(response, `"header"`), strings.Contains(response, "authentication is not enabled"):
-		n.note("Patroni's login to etcd works")
+		n.note("the login of %s to etcd works", p.Unit)
 		return
 	case err == nil: // the response has no token
 		err = unexpected(strings.ReplaceAll(response, cmp.Or(secret, password.Redacted), password.Redacted))

@@ -55,7 +55,7 @@ func (n *node) pattern(name string) string {
 }
 
 func (n *node) isPatronis(cert string) bool {
-	return slices.ContainsFunc(n.patroniLogins, func(p layout.PatroniNode) bool { return p.TLS.ClientCert == cert })
+	return slices.ContainsFunc(n.patronis, func(p layout.PatroniNode) bool { return p.TLS.ClientCert == cert })
 }
 
 // names reports whether the node's configuration already refers to a certificate or key file, in which case a drill issues it

@@ -31,7 +31,7 @@ var (
 	showUser       = command{line: "id -un", purpose: "the ssh user"}
 	showConnection = command{line: "printenv SSH_CONNECTION", purpose: "the address and the port of sshd"}
 	listProcesses  = command{line: "pgrep -l '^etcd'", purpose: "etcd's processes"}
-	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit or container of an etcd process"}
+	showCgroup     = command{line: "cat /proc/<PID>/cgroup", purpose: "the unit or container of a process of etcd or Patroni"}
 	listUnits      = command{line: "systemctl list-units --all --full --plain --no-legend --type=service", purpose: "the units of etcd and Kubernetes"}
 	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
 		purpose: "etcd's unit, and the units that stop with it"}
@@ -79,6 +79,11 @@ var (
 	showAuthStatus = byEtcdctl("auth status", "whether etcd requires a login, if curl cannot tell")
 	listRoles      = byEtcdctl("role list", "whether a certificate or your $ETCDCTL_USER has the role root; that variable is the standard input")
 
+	listPatronis  = command{line: "pgrep -f " + words.Quote(patroniProcess), purpose: "Patroni's processes"}
+	resolveName   = command{line: "getent ahostsv4 <NAME>", purpose: "whether a name in Patroni's settings is one of etcd's members"}
+	askPatroni    = command{line: curl + " -k <URL>", purpose: "Patroni's version and nodes, from /patroni and /cluster of its API"}
+	askPatroniTLS = command{curl + " -k --cert <CERT> --key <KEY> <URL>", askPatroni.purpose + ", if that requires a certificate", true}
+
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, showVersion,
 		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState,
@@ -86,6 +91,7 @@ var (
 		askVersion.withTLS, askAuth.withTLS, askMembers.withTLS, askPeers.withTLS, authenticate.withTLS, showAuthStatus.withTLS, listRoles.withTLS,
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, showCertificate,
 		showLabels, showRestart, showContainer, showModified, countOverrides,
+		listPatronis, resolveName, askPatroni, askPatroniTLS,
 	}
 
 	// keyCues is a grep pattern for files that may contain a key, including the keys with which an API server encrypts Secrets.

@@ -150,6 +150,7 @@ func (c *comparison) compare() {
 	former := c.takeFormerMembers(peers)
 	c.chooseMembers(peers)
 	c.reportFailures()
+	patronis := adoptPatronis(c.nodes, c.members)
 
 	c.reportAddedMembers(peers)
 	for _, h := range former {
@@ -177,6 +178,7 @@ func (c *comparison) compare() {
 	for _, n := range added {
 		c.addHost(n)
 	}
+	c.comparePatronis(patronis)
 	c.checkStarterJob()
 	c.compareSize()
 }

@@ -58,6 +58,7 @@ var comparedFacts = []fact{
 	{key: "system.cron", noun: "cron", isOptional: true},
 	{key: "system.cron-path", noun: "cron's PATH", isOptional: true},
 	{key: "system.sh", noun: "sh", isOptional: true},
+	{key: patroniKey, noun: "Patroni's version", isOptional: true},
 }
 
 // observed is the value of a fact on a node.
@@ -69,6 +70,7 @@ type observed struct {
 // facts returns the values by key. It omits those that could not be observed.
 func (n *node) facts(nodes, members []*node) map[string]observed {
 	facts := map[string]observed{}
+	maps.Copy(facts, n.patroniFacts())
 	s := n.system
 	for key, value := range map[string]string{
 		"address": n.ownAddress(nodes), "system.path": s.Path, "system.sudo-path": s.SudoPath, "system.cron": s.Cron, "system.sh": s.Sh,
@@ -155,7 +157,7 @@ func statedFacts(d *layout.Directory, h layout.DirectoryHost) map[string][]strin
 		versionKey: items(release), authKey: items(d.Auth), clientsKey: items(d.ClientCerts...),
 		operatorKey: operatorItems(h.Member.OperatorTLS), certificatesKey: certificateItems(h.Member.Certificates),
 		"unit": items(h.Member.Unit), "manifest": items(h.Member.Manifest), "docker-start": items(h.DockerStart),
-		"system.mounts": mountItems(s.Mounts), "system.missing": statedList(s.Missing),
+		"system.mounts": mountItems(s.Mounts), "system.missing": statedList(s.Missing), patroniKey: items(s.Patroni),
 	}
 }
 

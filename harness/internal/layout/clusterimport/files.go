@@ -108,6 +108,9 @@ func (n *node) read(name string) (f file, why string) {
 		n.shell.fail(fmt.Errorf("%s changed while it was being read", target))
 		return f, ""
 	}
+	if interpreter, _, _ := strings.Cut(a.output, "\n"); layout.IsPatroniProgram(name) && strings.Contains(interpreter, "python") {
+		return file{program: true}, "" // it loads the node's own installation
+	}
 	return redacted(name, fs.FileMode(s.mode)&0o755|0o600, a.output), ""
 }
 

@@ -40,6 +40,8 @@ type node struct {
 	port           int
 	system         system
 
+	patroniState
+
 	login layout.Login // as the user has typed it
 
 	etcd     supervised // zero if the node has no etcd
@@ -87,6 +89,7 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	}
 	n.refusal = refusePlatform(units)
 	n.addKubernetes(units)
+	n.findPatronis(units)
 	n.addNamed(o.Add)
 	n.addBackupJobs(units)
 	n.readSystem()
@@ -96,7 +99,6 @@ func visit(ctx context.Context, host string, o Options, copies []layout.Director
 	n.readLastBackup()
 	n.readStarterSettings()
 	n.noteOthers(units)
-	n.noteRedacted()
 	return n, s.err
 }
 

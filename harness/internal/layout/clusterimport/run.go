@@ -35,10 +35,14 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if len(members) == 0 {
 		return "", cmp.Or(nodes[0].refusal, errNoEtcd)
 	}
+	patronis := adoptPatronis(nodes, members)
 	if o.RequireAllMembers {
-		if err := requireAll(members); err != nil {
+		if err := cmp.Or(requireAll(members), requireAllPatroniNodes(patronis, nodes)); err != nil {
 			return "", err
 		}
+	}
+	for _, n := range nodes {
+		n.noteRedacted()
 	}
 
 	jobs, err := importJobs(nodes, members)
@@ -49,7 +53,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	settings, err := settingsOf(nodes, members, o.Backup)
+	settings, err := settingsOf(nodes, members, patronis, o.Backup)
 	if err != nil {
 		return "", err
 	}
@@ -67,7 +71,7 @@ func Run(ctx context.Context, o Options) (string, error) {
 	}
 	text += fmt.Sprintf("\nwrote %s, with %s. Review the files for secrets before you share them.\n", words.Quote(o.Dir),
 		words.Count(len(cluster.Members), "member"))
-	text += missingMembersWarning(members)
+	text += missingMembersWarning(members) + describePatronis(patronis, nodes)
 	if o.Backup == "" && cluster.Job == nil {
 		text += fmt.Sprintf("A drill puts the backup at %s; set `backup` in %s to use another path.\n", cluster.Backup, settingsFile)
 	}
@@ -112,11 +116,14 @@ func describe(nodes []*node) string {
 	var text strings.Builder
 	noted := map[string][]string{}
 	for _, n := range nodes {
+		var programs []string
 		if n.hasEtcd() {
-			fmt.Fprintf(&text, "%s: %s started by %s\n", n.hostname, strings.TrimSpace("etcd "+n.version), n.etcd)
-		} else {
-			fmt.Fprintf(&text, "%s: no etcd\n", n.hostname)
+			programs = append(programs, fmt.Sprintf("%s started by %s", strings.TrimSpace("etcd "+n.version), n.etcd))
 		}
+		for _, p := range n.patronis {
+			programs = append(programs, "Patroni of "+p.Prefix+" started by "+p.Unit)
+		}
+		fmt.Fprintf(&text, "%s: %s\n", n.hostname, cmp.Or(strings.Join(programs, ", and "), "no etcd"))
 		for _, f := range n.survey.Files() {
 			fmt.Fprintf(&text, "  %s\n", f.Path)
 		}

@@ -29,7 +29,7 @@ func fakeNodes(t *testing.T, archive string) {
 	script, err := filepath.Abs("testdata/fake.sh")
 	must(t, err)
 	bin, nodes := t.TempDir(), t.TempDir()
-	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut docker findmnt env sed") {
+	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut docker findmnt env sed getent") {
 		must(t, os.Symlink(script, filepath.Join(bin, program)))
 	}
 	t.Setenv("PATH", bin)

@@ -30,6 +30,8 @@ type settings struct {
 	Clients   []layout.ClientFiles `yaml:"client-certificates,omitempty"`
 	System    system               `yaml:"system,omitempty"`
 	Hosts     map[string]host      `yaml:"hosts"`
+
+	Applications map[string]application `yaml:"applications,omitempty"`
 }
 
 type host struct {
@@ -39,6 +41,7 @@ type host struct {
 	Login       layout.Login `yaml:"ssh-login,omitempty,flow"`
 	DockerStart string       `yaml:"docker-start,omitempty"`
 	Etcd        *bool        `yaml:"etcd,omitempty"`
+	Units       []string     `yaml:"units,omitempty,flow"`
 	System      system       `yaml:"system,omitempty"`
 
 	Operator     layout.ClientFiles   `yaml:"operator-certificate,omitempty"`
@@ -46,7 +49,7 @@ type host struct {
 }
 
 // settingsOf returns cluster.yaml. members are the nodes with etcd.
-func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
+func settingsOf(nodes, members []*node, patronis []layout.Patroni, backup string) ([]byte, error) {
 	etcd := common(members, "etcd's unit or Pod", func(n *node) supervised { return supervised{unit: n.etcd.unit, manifest: n.etcd.manifest} })
 	s := settings{
 		SSHUser: common(nodes, "the ssh user", func(n *node) string { return n.user }),
@@ -66,6 +69,10 @@ func settingsOf(nodes, members []*node, backup string) ([]byte, error) {
 		s.Hosts[n.hostname] = n.entry(nodes)
 	}
 	s.shareOperator(members)
+	s.Applications = map[string]application{}
+	for _, p := range patronis {
+		s.Applications[applicationName(p, sortedKeys(s.Applications))] = applicationOf(p, nodes)
+	}
 	text := bytes.NewBufferString(importMark + " It contains settings that cannot be derived from the nodes' files.\n")
 	encoder := yaml.NewEncoder(text)
 	encoder.SetIndent(2)
@@ -92,6 +99,7 @@ func (n *node) entry(nodes []*node) (h host) {
 		h.Etcd = new(false)
 	}
 	h.DockerStart = n.etcd.dockerStart
+	h.Units = n.patroniUnits()
 	h.System = n.system
 	h.Certificates = n.certificates
 	h.Aliases = slices.DeleteFunc(slices.Clone(n.aliases), isShared)

@@ -18,6 +18,7 @@ type system struct {
 	Cron     string    `yaml:"cron,omitempty"`
 	CronPath string    `yaml:"cron-path,omitempty"`
 	Sh       string    `yaml:"sh,omitempty"`
+	Patroni  string    `yaml:"patroni,omitempty"`
 
 	Mounts    map[string]string `yaml:"mounts,omitempty,flow"`
 	Utilities *[]string         `yaml:"utilities,omitempty,flow"`
@@ -154,6 +155,7 @@ func commonSystem(nodes []*node) (all system) {
 	share(nodes, &all, func(s *system) *string { return &s.Cron })
 	share(nodes, &all, func(s *system) *string { return &s.CronPath })
 	share(nodes, &all, func(s *system) *string { return &s.Sh })
+	share(nodes, &all, func(s *system) *string { return &s.Patroni })
 	share(nodes, &all, func(s *system) *map[string]string { return &s.Mounts })
 	share(nodes, &all, func(s *system) **[]string { return &s.Utilities })
 	share(nodes, &all, func(s *system) *[]string { return &s.Missing })

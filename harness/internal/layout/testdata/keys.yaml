@@ -132,6 +132,9 @@
     - key: system.utilities
       meaning: which of `bc`, `bzip2`, `cpio`, `dig`, `host`, `lsb_release`, `lz4`, `nslookup`, `time`, `tzdata`, `unzip`, `uuidgen`, `zip` and `zstd` the nodes have. The hosts lose the others.
       default: all, and the result lists the used ones under `assumed`
+    - key: system.patroni
+      meaning: the version of Patroni on the nodes. The hosts get it, with [a test database](cluster-directory.md#patroni).
+      default: none
     - key: system.cron
       meaning: "`debian` or `cronie`, which also sets `USER`"
       default: "`debian`"

@@ -90,7 +90,17 @@ func (g Generator) EmptyDraft(cluster string) (planfile.Draft, error) {
 		HasSize:        facts.DatabaseBytes > 0,
 		HasBackupJob:   facts.Job != nil,
 		Kubernetes:     facts.Job != nil && facts.Job.InKubernetes != nil,
+
+		DatabaseOnMembers: hasDatabaseOnMembers(facts),
 	}, nil
+}
+
+// hasDatabaseOnMembers reports whether a cluster of Patroni has no node on a host without etcd.
+func hasDatabaseOnMembers(c *layout.Cluster) bool {
+	isSeparate := func(p layout.PatroniNode) bool {
+		return slices.ContainsFunc(c.Others, func(m layout.Member) bool { return m.Host == p.Host })
+	}
+	return slices.ContainsFunc(c.Patronis(), func(p layout.Patroni) bool { return !slices.ContainsFunc(p.Nodes, isSeparate) })
 }
 
 // RunbookFor returns the runbook of a disaster in a plan.

@@ -33,6 +33,9 @@ type Draft struct {
 	Omitted        []Omission
 	StarterFiles   map[string]string // as starter.Files returns them
 
+	// DatabaseOnMembers says that all nodes of a Patroni cluster are members of etcd, so no backup of etcd can replace them all.
+	DatabaseOnMembers bool
+
 	StarterJob      *StarterJob // nil: the cluster has another job, or none
 	BackupLocations []string    // those of the user's own backups, if they are known
 
@@ -66,7 +69,7 @@ type Refusal struct {
 // TotalLossAfter returns the runbook for the loss of every host if that drill follows another one in the plan, or else nil.
 func (d Draft) TotalLossAfter(other Runbook) *Runbook {
 	at := slices.IndexFunc(d.Runbooks, func(r Runbook) bool { return r.Disaster == "data-lost" })
-	if d.StarterJob == nil || other.Disaster != "quorum-lost" || at < 0 {
+	if d.StarterJob == nil || d.DatabaseOnMembers || other.Disaster != "quorum-lost" || at < 0 {
 		return nil
 	}
 	return &d.Runbooks[at]

@@ -118,6 +118,9 @@ func (p *Provider) recordStubs(ctx context.Context) error {
 			}
 		}
 	}
+	if version := p.layout.PatroniVersion(); version != "" {
+		p.site.Recorder.AddAssumption("Patroni %s with a test database", version)
+	}
 	if len(stubs) > 0 {
 		p.site.Recorder.AddAssumption("stubs for %s", words.And(slices.Compact(slices.Sorted(slices.Values(stubs)))))
 	}

@@ -23,7 +23,8 @@ uname) says uname || echo "${root##*/}" ;;
 id) says id || echo admin ;;
 hostname) says hostname ;;
 printenv) if [ "$1" = PATH ]; then says "path${is_root:+-of-root}" || echo; else says printenv; fi ;;
-pgrep) if [ "$1" = -a ]; then says cron; else says pgrep; fi ;;
+pgrep) case $1 in -a) says cron ;; -f) says patronis ;; *) says pgrep ;; esac ;;
+getent) says "address-of-$2" ;;
 systemctl) says "$1-${5-}" || says "$1" ;;
 docker)
     [ -n "${is_root-}" ] || { echo 'permission denied while trying to connect to the Docker daemon socket' >&2; exit 1; }
