@@ -100,7 +100,7 @@ func (f file) mayBeAllSecret() bool {
 		return false
 	}
 	text := strings.TrimSpace(f.text)
-	isOneLine := len(text) >= minLearned && !strings.Contains(text, "\n")
+	isOneLine := len(text) >= minLearned && !strings.Contains(text, "\n") && path.Ext(f.path) != ".json" // programs write JSON on one line
 	return secretFile.MatchString(path.Base(f.path)) || (f.isBare() && (isOneLine || secretFile.MatchString(f.path)))
 }
 

@@ -48,7 +48,7 @@ postgresql:
     replication:
       password: "hunter26"
 -- HOST/srv/closed/patroni.dynamic.json --
-{"ttl": 30, "postgresql": {"recovery_conf": {"password": "hunter27"}}}
+{"ttl": 30, "postgresql": {"use_pg_rewind": true}}
 `, "HOST", name)
 }
 
@@ -80,10 +80,12 @@ func wantPatronis(t *testing.T, want string) {
 
 func TestImportDeclaresPatroni(t *testing.T) {
 	fakeNodes(t, twoPatronis)
+	edit(t, "q/srv/closed/patroni.dynamic.json", `"use_pg_rewind": true`, `"recovery_conf": {"password": "hunter27"}`)
 	text, err := run(t, Options{RequireAllMembers: true}, "a", "p", "q")
 	must(t, err)
 
 	wantIn(t, text, "p: Patroni of /service/orders started by patroni.service", "config.yml:3: a secret was replaced")
+	wantNotIn(t, text, "may still contain secrets")
 	wantFiles(t, "out/p", "etc/patroni/config.yml srv/closed/patroni.dynamic.json usr/lib/systemd/system/patroni.service")
 	wantIn(t, content("out/cluster.yaml"), "patroni: 4.1.4", "check: firedrill-patroni check /service/orders",
 		`write: firedrill-patroni write /service/orders "$1"`, "list: firedrill-patroni list /service/orders",
