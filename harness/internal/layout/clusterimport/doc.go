@@ -21,8 +21,11 @@
 // not have `etcd` in its name, the copy has only the variables and the job. The job of `firedrill init` is declared in
 // cluster.yaml, and its settings are not copied. Any other job is only proposed.
 //
-// init --from writes nothing if etcd lists a member that the user has not named, or if etcd in a static Pod does not list its
-// members.
+// A unit that starts Patroni is copied with its settings if its endpoints lead to one of the members, and its cluster is declared
+// as an application.
+//
+// init --from writes nothing if etcd or Patroni lists a member that the user has not named, or if etcd in a static Pod does not
+// list its members.
 //
 // # What a diff compares
 //
@@ -46,6 +49,8 @@
 //     or removed. An update sets the key.
 //   - backup job: its timer is disabled or stopped, its cron has stopped, or the job is gone. An update accepts it only with
 //     `--prefer nodes`, or if the node has another scheduled job.
+//   - Patroni: another version, or a unit, a cluster or a node was added or removed. An update sets `system.patroni`, `units` and
+//     `applications`. It copies a new node if the user names it, and leaves the removal of a unit to the user.
 //   - database: it exceeds the tested size by a fifth, and by at least 16 MiB. An update raises `database-size`. Run
 //     `firedrill policy` afterwards.
 //
