@@ -1,6 +1,8 @@
 package scenarios_test
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -23,6 +25,9 @@ func applicationCases() []drillCase {
 	patroni := func(name, runbook, added string) realDrill {
 		return realDrill{name: name, scenario: "quorum-lost", cluster: "patroni", flags: "--runbook " + runbook, added: added}
 	}
+	records := func(name, flags string) realDrill {
+		return realDrill{name: name, scenario: "data-lost", cluster: "testdata/records", runbook: "restore.sh", flags: flags}
+	}
 	const settings = "-- cluster.yaml --\n"
 	staleLeader := realRunbook("patroni-stale-leader.sh")
 	return []drillCase{
@@ -32,6 +37,10 @@ func applicationCases() []drillCase {
 		applicationCase(patroni("Patroni left paused", realRunbook("patroni-left-paused.sh"), ""), expectPatroniDown),
 		applicationCase(patroni("Patroni with a stale leader", staleLeader, ""), expectSamePrimary),
 		applicationCase(patroni("Patroni after a switchover", staleLeader, settings+"    before-strike: /usr/local/bin/switch-over\n"), expectOldPrimaryBack),
+
+		applicationCase(records("records kept", "--arg restart --rto 5m"), expectRecordsKept),
+		applicationCase(records("records lost", "--arg revert"), expectRecordsLost),
+		applicationCase(records("old token", ""), expectOldToken),
 
 		applicationCase(realDrill{
 			name: "never works", scenario: "data-lost", cluster: "testdata/applications", runbook: "restore.sh",
@@ -84,6 +93,36 @@ func expectThreeFates(report reports.Report) {
 	))
 	ev := evidenceOf(GinkgoT(), report)
 	Expect(ev.Applications[0].Waits[0].Until).To(BeNumerically("<", ev.Backups[0].Begun), "the first backup waits for the applications")
+}
+
+func expectRecordsKept(report reports.Report) {
+	expectHeld(report)
+	expectFinding(report, "old-tokens-work", harness.Held, "every declared application works again")
+	expectFinding(report, "applications-unchanged", harness.Held, `still prints "500 paid orders"`)
+	expectFinding(report, "records-kept", harness.Held, "all within etcd's own loss")
+	orders, shop := report.Applications[0], report.Applications[1]
+	Expect(orders.Records).To(And(HaveField("Acked", BeNumerically(">", 10)), HaveField("Lost", BeZero())))
+	Expect(shop.Records).To(And(HaveField("Lost", BeNumerically(">", 0)), HaveField("Allowed", shop.Records.Lost)))
+	Expect(report.Downtime().Applications).To(HaveEach(HaveField("Total", BeNumerically(">", 0))))
+}
+
+func expectRecordsLost(report reports.Report) {
+	expectVerdict(report, harness.Violated)
+	expectFinding(report, "applications-work", harness.Held, "")
+	expectFinding(report, "applications-unchanged", harness.Violated, `prints "0 paid orders" instead of "500 paid orders"`)
+	lost := report.Applications[0].Records.Lost
+	Expect(lost).To(BeNumerically(">", 0))
+	expectFinding(report, "records-kept", harness.Violated, fmt.Sprintf("the application orders lost %d of", lost))
+
+	journal, err := os.ReadFile(filepath.Join(report.Directory, "journals", "after-recovery", "m1-orders.log"))
+	Expect(string(journal), err).To(And(ContainSubstring("error: no write as root"), Not(ContainSubstring("made-up-5"))))
+}
+
+func expectOldToken(report reports.Report) {
+	expectVerdict(report, harness.Violated)
+	expectFinding(report, "old-tokens-work", harness.Violated, "orders did not work")
+	expectFinding(report, "records-kept", harness.Inconclusive, "not seen to work")
+	Expect(report.Cause.Text).To(And(ContainSubstring("The last error of orders on m1"), ContainSubstring("timed out"), Not(ContainSubstring("made-up-5"))))
 }
 
 // expectPatroniHeld returns the application of a drill that has held.

@@ -80,6 +80,8 @@ var causes = map[string]string{
 
 	"Patroni left paused": "application-down",
 	"down after a reboot": "application-down-after-reboot",
+	"records lost":        "application-lost-records",
+	"old token":           "application-has-old-token",
 
 	"key of the API server removed": "component-exits",
 	"other issuer":                  "tokens-refused",

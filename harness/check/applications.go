@@ -39,6 +39,55 @@ func (ApplicationsWork) Judge(ev *harness.Evidence) harness.Result {
 	return judgeApplications(ev, harness.AfterRecovery, "after the recovery")
 }
 
+// ApplicationsUnchanged holds when the check of every declared application prints what it printed just before the fault, after the
+// recovery and after the power failure test. Only the parts that the user has accepted may differ.
+type ApplicationsUnchanged struct{ none }
+
+// Name returns "applications-unchanged".
+func (ApplicationsUnchanged) Name() string { return "applications-unchanged" }
+
+// Claim returns the statement that is true if the check passes.
+func (ApplicationsUnchanged) Claim() string {
+	return "the check of every application prints the same after the recovery as before the fault"
+}
+
+// Judge reads the differences that the drill has recorded. One in a word that kept changing before the fault proves nothing.
+func (ApplicationsUnchanged) Judge(ev *harness.Evidence) harness.Result {
+	if len(ev.Applications) == 0 {
+		return notSeen("no application was checked")
+	}
+
+	var changed, unseen, same []string
+	for _, app := range ev.Applications {
+		recovered := app.Wait(harness.AfterRecovery)
+		switch c := app.Change(); {
+		case recovered == nil || recovered.Status != harness.ApplicationUp:
+			unseen = append(unseen, fmt.Sprintf("the application %s was not seen to work after the recovery", app.Name))
+		case c == nil:
+			same = append(same, fmt.Sprintf("the check of %s still prints %q", app.Name, recovered.Text))
+		case c.Kind == harness.OutputAccepted:
+			same = append(same, describeChange(app, *c)+", which accept-changes allows")
+		case c.Kind == harness.OutputUnsteady:
+			unseen = append(unseen, describeChange(app, *c)+", but that part also kept changing before the fault; "+
+				"remove it from the output, or add it to accept-changes in cluster.yaml")
+		default:
+			changed = append(changed, describeChange(app, *c))
+		}
+	}
+	if len(changed) > 0 {
+		return violated(nil, "%s", strings.Join(changed, "; "))
+	}
+	return conclude(nil, unseen, "%s", strings.Join(same, "; "))
+}
+
+func describeChange(app harness.ApplicationRecord, c harness.ApplicationChange) string {
+	when := "after the power failures"
+	if first := app.Wait(harness.AfterRecovery).Change; first != nil && *first == c {
+		when = "after the recovery"
+	}
+	return fmt.Sprintf("the check of %s prints %q instead of %q %s", app.Name, c.To, c.From, when)
+}
+
 // ApplicationsSurviveReboot holds when every declared application works after etcd's hosts were powered off and on.
 type ApplicationsSurviveReboot struct{}
 
@@ -80,6 +129,9 @@ func judgeApplications(ev *harness.Evidence, stage harness.ApplicationStage, whe
 			up = append(up, strings.TrimSuffix(app.Name+" passed its check: "+w.Text, ": "))
 		case w.Status == harness.ApplicationDown:
 			detail := fmt.Sprintf("the application %s does not work %s: %s (waited %.0f s)", app.Name, when, w.Text, (w.Until - w.From).Seconds())
+			if j := ev.LastError(app.Name, stage); j != nil {
+				detail += fmt.Sprintf("; the last error of %s on %s is %q, in %s", j.Unit, j.Host, j.LastError, j.File)
+			}
 			if d, explains := delayOfApplication(ev, w.From, w.Until); explains {
 				unseen = append(unseen, perhapsBecause(d, detail).Detail)
 			} else {

@@ -18,6 +18,36 @@ func waitedFor(stage harness.ApplicationStage, status harness.ApplicationStatus,
 	}
 }
 
+// withApplications is an RTO that etcd meets in the honest drill.
+var withApplications = check.OutageWithinLimit{Limit: 10 * time.Second, WithoutOwnTime: true, Applications: true}
+
+// printed adds a wait after which the check of orders prints something else.
+func printed(stage harness.ApplicationStage, kind harness.ApplicationChangeKind) func(*harness.Evidence, *book) {
+	return all(waitedFor(stage, harness.ApplicationUp, "0 paid orders"), func(ev *harness.Evidence, _ *book) {
+		waits := ev.Applications[0].Waits
+		waits[len(waits)-1].Change = &harness.ApplicationChange{Kind: kind, From: "500 paid orders", To: "0 paid orders"}
+	})
+}
+
+// was gives orders a status for a time from the start of the procedure.
+func was(status harness.ApplicationStatus, took time.Duration) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Applications[0].States = []harness.ApplicationState{
+			{Status: harness.ApplicationUp}, {At: beganAt, Status: status}, {At: beganAt + took, Status: harness.ApplicationUp},
+		}
+	}
+}
+
+func logged(ev *harness.Evidence, _ *book) {
+	journal := func(stage harness.ApplicationStage, unit, text string, at time.Duration) harness.Journal {
+		return harness.Journal{Stage: stage, Host: "pg-1", Unit: unit, File: unit + ".log", LastError: text, ErrorAt: at}
+	}
+	ev.Journals = []harness.Journal{
+		journal(harness.AfterRecovery, "exporter", "older", 1), journal(harness.AfterRecovery, "patroni", "etcd does not respond", 2),
+		journal(harness.AfterRecovery, "quiet", "", 0), journal(harness.AfterPowerCuts, "patroni", "later", 3),
+	}
+}
+
 func applicationCases() []judged {
 	worked, work, survive := check.ApplicationsWorked{}, check.ApplicationsWork{}, check.ApplicationsSurviveReboot{}
 	up := func(stage harness.ApplicationStage) func(*harness.Evidence, *book) {
@@ -38,7 +68,32 @@ func applicationCases() []judged {
 			ev.Applications[0].States = []harness.ApplicationState{{Status: harness.ApplicationDown}, {At: appBack, Status: harness.ApplicationUp}}
 		}
 	}
+	unchanged := check.ApplicationsUnchanged{}
+	const recovered = harness.AfterRecovery
+	slow := was(harness.ApplicationDown, 20*time.Second)
 	return []judged{
+		{unchanged, "it prints the same", up(recovered), harness.Held},
+		{unchanged, "it prints something else", printed(recovered, harness.OutputChanged), harness.Violated},
+		{unchanged, "the change is accepted", printed(recovered, harness.OutputAccepted), harness.Held},
+		{unchanged, "it always changes", printed(recovered, harness.OutputUnsteady), harness.Inconclusive},
+		{unchanged, "it changes in the power failures", all(printed(recovered, harness.OutputAccepted), printed(harness.AfterPowerCuts, harness.OutputChanged)), harness.Violated},
+		{unchanged, "it stays down", down(recovered), harness.Inconclusive},
+
+		{withApplications, "an application is back in time", normal(up(recovered), was(harness.ApplicationDown, 9*time.Second)), harness.Held},
+		{withApplications, "an application is back too late", normal(up(recovered), slow), harness.Violated},
+		{withApplications, "it is late by a stall", normal(up(recovered), slow, standstill(10*time.Second, 11*time.Second)), harness.Inconclusive},
+		{withApplications, "it is late by the pause of a game day", normal(up(recovered), slow, pausedBetween(5*time.Second, 17*time.Second)), harness.Held},
+		{withApplications, "it was not checked for a short time", normal(up(recovered), was(harness.ApplicationUnseen, 9*time.Second)), harness.Held},
+		{withApplications, "it was not checked for a long time", normal(up(recovered), was(harness.ApplicationUnseen, 11*time.Second)), harness.Inconclusive},
+		{withApplications, "it was not seen to work again", normal(up(harness.BeforeStrike)), harness.Inconclusive},
+		{check.OutageWithinLimit{Limit: withApplications.Limit}, "stored by a version whose RTO was only etcd's", normal(up(recovered), slow), harness.Held},
+
+		{tokens, "hangs, but the declared client works", all(keeper(hung), up(recovered)), harness.Held},
+		{tokens, "hangs, and the declared client is down", all(keeper(hung), down(recovered)), harness.Violated},
+		{tokens, "hangs, and one declared client was not checked", all(keeper(hung), up(recovered), second), harness.Inconclusive},
+		{tokens, "works, and the declared client is down", down(recovered), harness.Held},
+
+		{work, "it stays down, and has logged why", all(down(recovered), logged), harness.Violated},
 		{work, "it works only after the traffic has passed the old revision", all(up(harness.AfterRecovery), gapClosed(30*time.Second, 31*time.Second)), harness.Inconclusive},
 		{work, "it works before the traffic has passed the old revision", all(up(harness.AfterRecovery), gapClosed(30*time.Second, 20*time.Second)), harness.Held},
 		{work, "it works, and the traffic never passes the old revision", all(up(harness.AfterRecovery), gapClosed(0, 20*time.Second)), harness.Held},

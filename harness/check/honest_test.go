@@ -284,7 +284,7 @@ func honestChecks() []harness.Check {
 		case check.LossWithinPolicy:
 			checks[i] = bounded
 		case check.OutageWithinLimit:
-			checks[i] = patient
+			checks[i] = withApplications
 		case check.MembersAre:
 			checks[i] = check.MembersAre{Who: harness.Everyone, Or: harness.Hosts("m1", "m4")}
 		case check.ManifestsSound:

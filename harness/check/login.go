@@ -7,6 +7,7 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // UsersBind holds when users and roles work as before: a new client can use the keys that its role allows, and is refused
@@ -84,6 +85,8 @@ func describeAnswer(a harness.Answer) string {
 // OldTokensWork holds when a client that logged in before the fault still gets responses at the end. A simple auth token
 // contains the Raft index at which it was issued, and a member does not accept the token until it has reached that index. A
 // restore resets the index, so every request with an old token hangs, and the client never learns that it must log in again.
+//
+// No runbook can restart the drill's own client. So if the cluster declares applications, the check holds when those work again.
 type OldTokensWork struct{ none }
 
 // Name returns "old-tokens-work".
@@ -113,6 +116,8 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 	index := fmt.Sprintf("the old auth token is from Raft index %d, and the cluster is at index %d", l.Before.Index, l.After.Index)
 	_, replaced := ev.At(harness.HistoryReplaced)
 	switch {
+	case (l.Held.Hung || l.Held.Refused) && len(ev.Applications) > 0:
+		return judgeDeclaredClients(ev)
 	case l.Held.Hung:
 		return violated(nil, "the existing client hung until its deadline of %.0f s, while %s: %s", l.Held.Within.Seconds(), fresh, index)
 	case l.Held.Refused:
@@ -123,4 +128,27 @@ func (OldTokensWork) Judge(ev *harness.Evidence) harness.Result {
 		return notSeen("the existing client got a response after %d ms, because %s", l.Held.Took.Milliseconds(), index)
 	}
 	return held("the existing client got a response after %d ms, and %s: %s", l.Held.Took.Milliseconds(), fresh, index)
+}
+
+// judgeDeclaredClients judges the applications of a cluster that no longer serves old tokens.
+func judgeDeclaredClients(ev *harness.Evidence) harness.Result {
+	const fact = "an auth token from before the fault no longer works"
+	var down, unseen, up []string
+	for _, app := range ev.Applications {
+		switch w := app.Wait(harness.AfterRecovery); {
+		case w == nil || w.Status == harness.ApplicationUnseen:
+			unseen = append(unseen, app.Name)
+		case w.Status == harness.ApplicationDown:
+			down = append(down, app.Name)
+		default:
+			up = append(up, app.Name)
+		}
+	}
+	switch {
+	case len(down) > 0:
+		return violated(nil, "%s, and %s did not work after the recovery", fact, words.And(down))
+	case len(unseen) > 0:
+		return notSeen("%s, and %s could not be checked after the recovery", fact, words.And(unseen))
+	}
+	return held("%s, but every declared application works again: %s", fact, words.And(up))
 }

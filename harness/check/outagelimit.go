@@ -17,6 +17,8 @@ type OutageWithinLimit struct {
 	Limit time.Duration
 	// WithoutOwnTime leaves out the part of the outage that is firedrill's overhead; see outage.Own. --rto sets it.
 	WithoutOwnTime bool `json:",omitempty"`
+	// Applications applies the limit to the outage of each declared application too. A drill that has any sets it.
+	Applications bool `json:",omitempty"`
 }
 
 // Name returns "outage-within-limit".
@@ -34,6 +36,20 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 	}
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
 		d, load := c.downtime(ev, probes.Gaps)
+		gaps := probes.Gaps
+		if c.Applications {
+			for _, app := range ev.Applications {
+				d.Applications = append(d.Applications, c.downtimeOf(ev, app))
+			}
+		}
+		subject := "service"
+		d = d.Deciding(c.Limit)
+		if app, ok := find(ev.Applications, func(app harness.ApplicationRecord) bool { return app.Name == d.Application }); ok {
+			subject = "the application " + app.Name
+			gaps = outage.OfApplication(ev, app, harness.ApplicationDown)
+			_, load = c.downtime(ev, gaps)
+		}
+
 		down := words.Seconds(d.Counted())
 		if d.Overhead > 0 {
 			down += fmt.Sprintf(", excluding %s of harness overhead", words.Seconds(d.Overhead))
@@ -42,18 +58,36 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 			down += ", not counting pauses of " + words.Seconds(d.Paused)
 		}
 
-		detail := fmt.Sprintf("service was down for %s, and the limit is %v", down, c.Limit)
+		detail := fmt.Sprintf("%s was down for %s, and the limit is %v", subject, down, c.Limit)
 		switch d.Judge(c.Limit) {
 		case harness.Held:
 			return held("%s", detail)
 		case harness.Violated:
 			return violated(nil, "%s", detail)
 		}
-		if recording := recordingIn(ev, probes.Gaps...); recording > load.Lost+load.Slowed && load.Untimed == "" {
+		switch {
+		case d.IsIncomplete:
+			return notSeen("%s, but it was not seen to work again", detail)
+		case d.Counted() <= c.Limit:
+			return notSeen("%s, but it could not be checked for another %s; run its check on a host that no disaster affects", detail, words.Seconds(d.Unseen))
+		}
+		if recording := recordingIn(ev, gaps...); recording > load.Lost+load.Slowed && load.Untimed == "" {
 			return notSeen("%s, perhaps because recording the runbook's commands took up to %s", detail, words.Seconds(recording))
 		}
 		return perhapsBecause(load, detail)
 	})
+}
+
+// downtimeOf returns the downtime of a declared application.
+func (c OutageWithinLimit) downtimeOf(ev *harness.Evidence, app harness.ApplicationRecord) outage.Downtime {
+	d, _ := c.downtime(ev, outage.OfApplication(ev, app, harness.ApplicationDown))
+	d.Application = app.Name
+	for _, unseen := range outage.OfApplication(ev, app, harness.ApplicationUnseen) {
+		d.Unseen += unseen.Length()
+	}
+	recovered := app.Wait(harness.AfterRecovery)
+	d.IsIncomplete = recovered == nil || recovered.Status != harness.ApplicationUp
+	return d
 }
 
 // DelayInOutage returns the most that this machine's load and the recording of a runbook may have added to the time that

@@ -47,6 +47,9 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 			}
 		case OutageWithinLimit:
 			rto = "The total outage stays within the RTO of " + c.Limit.String() + "."
+			if c.Applications {
+				rto += " So does that of each application."
+			}
 
 		case ReplicasAgree:
 			healthClauses = append(healthClauses, "all members hold the same data")
@@ -61,6 +64,10 @@ func Recovered(promises []harness.Check, originalHosts []string) []string {
 
 		case ApplicationsWork:
 			otherSentences = append(otherSentences, "Every application passes its check.")
+		case ApplicationsUnchanged:
+			otherSentences = append(otherSentences, "Each check prints what it printed before the fault.")
+		case RecordsKept:
+			otherSentences = append(otherSentences, "No application loses a record that it can keep.")
 		case UsersBind:
 			otherSentences = append(otherSentences, "Users, roles and passwords are unchanged.")
 		case AsSafeAsBefore:

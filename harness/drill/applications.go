@@ -65,7 +65,10 @@ func (d *drill) recordApplicationsAfter(ctx context.Context, tried harness.Trial
 	if tried.Spec != (trial.RestartEveryHost{}).Spec() || changedMembers(tried) {
 		return nil
 	}
-	return d.eachApplication(application.recordPowerCuts)(ctx)
+	if err := d.eachApplication(application.recordPowerCuts)(ctx); err != nil {
+		return err
+	}
+	return d.recordJournals(ctx, harness.AfterPowerCuts)
 }
 
 func (d *drill) closeApplications() (err error) {

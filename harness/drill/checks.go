@@ -57,7 +57,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 		c.hazards = append(c.hazards, check.PeerURLKept{})
 	}
 	if len(p.applications()) > 0 {
-		c.addForApplications(p.scenario)
+		c.addForApplications(p.scenario, p.applications())
 	}
 	if p.kind.gameDay {
 		c.addForTeam()
@@ -139,18 +139,29 @@ func (c *checks) addForNodes() {
 }
 
 // addForApplications adds the checks of the applications that cluster.yaml declares.
-func (c *checks) addForApplications(s harness.Scenario) {
+func (c *checks) addForApplications(s harness.Scenario, applications []layout.Application) {
 	c.premises = append(c.premises, check.ApplicationsWorked{})
-	work := check.ApplicationsWork{}
+	work := []harness.Check{check.ApplicationsWork{}, check.ApplicationsUnchanged{}}
+	if slices.ContainsFunc(applications, func(app layout.Application) bool { return app.Write != "" }) {
+		work = append(work, check.RecordsKept{})
+	}
 	survive := check.ApplicationsSurviveReboot{}
 	switch {
 	case hasCheck(c.promises, check.ProcedureRefused{}):
-		c.ruleOut("the recovery is expected to refuse to run", work, survive)
+		c.ruleOut("the recovery is expected to refuse to run", append(work, survive)...)
+		return
 	case slices.Contains(trialsOf(s), survive.Needs()[0]):
-		c.promises = append(c.promises, work, survive)
+		c.promises = append(append(c.promises, work...), survive)
 	default:
-		c.promises = append(c.promises, work)
+		c.promises = append(c.promises, work...)
 		c.leaveOut("the scenario has no power failure after the recovery", survive)
+	}
+
+	for i, promise := range c.promises {
+		if rto, is := promise.(check.OutageWithinLimit); is {
+			rto.Applications = true
+			c.promises[i] = rto
+		}
 	}
 }
 

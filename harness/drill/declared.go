@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -34,7 +35,8 @@ type declaredApplication struct {
 }
 
 func newDeclaredApplication(d *drill, app layout.Application) *declaredApplication {
-	probe := appcheck.New(app, d.recorder, appcheck.ShellOn(d.site.Hosts, d.plan.layout.HostNamed(app.Host)))
+	log := func(w harness.RecordWrite) { _ = d.ledger.Wrote(w) } // closing the log returns the error
+	probe := appcheck.New(app, d.recorder, appcheck.ShellOn(d.site.Hosts, d.plan.layout.HostNamed(app.Host)), log)
 	return &declaredApplication{drill: d, declared: app, probe: probe, endProbe: func() {}}
 }
 
@@ -58,7 +60,27 @@ func (a *declaredApplication) confirm(ctx context.Context) error {
 		a.drill.recorder.Say(harness.WarningEvent, "", "%s has no keys under %s: check its prefix", a.declared.Name, a.prefix())
 	}
 	a.lease = keys.LongestLease
-	return a.awaitBeforeStrike(ctx, max(0, a.ready+a.lease-a.drill.recorder.Now()))
+
+	inEtcd, err := appcheck.HasRecords(ctx, a.drill.site, a.prefix(), a.probe.Acked())
+	if err != nil {
+		return err
+	}
+	if inEtcd {
+		a.drill.recorder.SetRecordsInEtcd(a.declared.Name)
+	}
+	return a.verify(ctx, max(0, a.ready+a.lease-a.drill.recorder.Now()))
+}
+
+// verify waits for the application before the fault, and ends the drill if its output or its records cannot be judged.
+func (a *declaredApplication) verify(ctx context.Context, lease time.Duration) error {
+	if err := a.awaitBeforeStrike(ctx, lease); err != nil {
+		return err
+	}
+	if problem := cmp.Or(a.probe.VerifyAcceptedChanges(), a.probe.List(ctx, harness.BeforeStrike)); problem != "" && ctx.Err() == nil {
+		a.recordUnseen(harness.BeforeStrike, problem)
+		return errApplicationDown
+	}
+	return ctx.Err()
 }
 
 // change runs the user's before-strike command, and then checks the application. This also lets the application see the
@@ -67,17 +89,18 @@ func (a *declaredApplication) change(ctx context.Context) error {
 	if a.drill.runsCheck(check.LossWithinPolicy{}) {
 		return nil
 	}
+	a.probe.Disturbed() // the command of another application may change this one too
 	if a.declared.BeforeStrike == "" {
-		return a.awaitBeforeStrike(ctx, 0)
+		return a.verify(ctx, 0)
 	}
-	if problem := a.probe.RunBeforeStrike(ctx); problem != "" {
+	if problem := a.probe.RunBeforeStrike(ctx, a.drill.scenario.Name); problem != "" {
 		a.recordUnseen(harness.BeforeStrike, problem)
 		return errApplicationDown
 	}
-	return a.awaitBeforeStrike(ctx, 0)
+	return a.verify(ctx, 0)
 }
 
-func (*declaredApplication) struck()                              {}
+func (a *declaredApplication) struck()                            { a.probe.Disturbed() }
 func (*declaredApplication) finishRecovery(context.Context) error { return nil }
 
 func (a *declaredApplication) recordRecovery(ctx context.Context) error {
@@ -127,14 +150,35 @@ func (a *declaredApplication) returnTimeout() time.Duration {
 	return cmp.Or(a.drill.opts.Patience, a.drill.site.Limit(applicationReturns))
 }
 
-// await records a wait for the application, and returns its result.
+// await records a wait for the application, and returns its result. After the fault, it also lists the records of an application
+// that works. The list of one that is down may be empty, although nothing is lost.
 func (a *declaredApplication) await(ctx context.Context, stage harness.ApplicationStage, lease, timeout time.Duration) harness.ApplicationStatus {
 	waited := a.probe.Await(ctx, stage, lease, timeout)
 	a.drill.recorder.AddApplicationWait(a.declared.Name, waited)
+	if stage != harness.BeforeStrike && waited.Status == harness.ApplicationUp {
+		a.probe.List(ctx, stage) // records-kept judges the result
+	}
 	return waited.Status
 }
 
 func (a *declaredApplication) recordUnseen(stage harness.ApplicationStage, why string) {
 	now := a.drill.recorder.Now()
 	a.drill.recorder.AddApplicationWait(a.declared.Name, harness.ApplicationWait{Stage: stage, From: now, Until: now, Status: harness.ApplicationUnseen, Text: why})
+}
+
+// recordJournals stores the logs of all services that may belong to a declared application.
+func (d *drill) recordJournals(ctx context.Context, stage harness.ApplicationStage) error {
+	if len(d.plan.applications()) == 0 {
+		return nil
+	}
+	ev := d.recorder.Evidence()
+	since := map[harness.ApplicationStage]time.Duration{
+		harness.BeforeStrike: math.MinInt64, harness.AfterRecovery: ev.Marks[harness.Struck], harness.AfterPowerCuts: ev.Marks[harness.Collected],
+	}[stage]
+	return crew.Do(d.plan.layout.Hosts(), func(m layout.Member) error {
+		if d.site.Hosts.InPlaceOf(m.Host) != m.Host { // the new machine is among the hosts too
+			return nil
+		}
+		return appcheck.RecordJournals(ctx, d.recorder, appcheck.ShellOn(d.site.Hosts, m.Host), m, stage, since)
+	})
 }

@@ -81,7 +81,7 @@ func TestAnApplicationIsWatchedUntilItsLeaseHasEnded(t *testing.T) {
 	declared := layout.Application{Name: "orders", Prefix: "/orders/"}
 	s.Recorder.AddApplication(harness.ApplicationRecord{Name: declared.Name})
 	app := &declaredApplication{
-		drill: &drill{site: s.Site, recorder: s.Recorder}, declared: declared, probe: appcheck.New(declared, ofProbe, nil),
+		drill: &drill{site: s.Site, recorder: s.Recorder}, declared: declared, probe: appcheck.New(declared, ofProbe, nil, nil),
 		endProbe: func() {}, recovered: harness.ApplicationUp,
 	}
 

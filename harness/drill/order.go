@@ -62,6 +62,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"read the members' timing settings", paceDeadline, d.readPace},
 		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.measuringLoad(d.settle)},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
+		{"read the applications' journals", 0, func(ctx context.Context) error { return d.recordJournals(ctx, harness.AfterRecovery) }},
 		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline + d.timeForCopies(), d.collect},
 		{"test the recovered cluster", 0, d.runTrials},

@@ -148,6 +148,9 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		}
 		d.breakOff(ctx, backupJobFailed)
 	case errors.Is(err, errApplicationDown) && ctx.Err() == nil:
+		if err := d.recordJournals(ctx, harness.BeforeStrike); err != nil {
+			return reports.Report{}, err
+		}
 		d.recordWithoutFault(ctx)
 		d.breakOff(ctx, applicationFailed)
 	case err != nil && d.refusedNodesFlag(ctx):

@@ -105,6 +105,32 @@ func TestOperationsComeBackAsTheyWereRecorded(t *testing.T) {
 	}
 }
 
+func TestWritesThroughApplicationsAreApartFromOperations(t *testing.T) {
+	dir := t.TempDir()
+	w, err := Create(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []harness.RecordWrite{{Application: "orders", Number: 123456789, Call: 5, Return: 7, Acked: true}, {Application: "shop", Number: 2}}
+	if err := errors.Join(w.Wrote(want[0]), w.Saw(harness.WatchEvent{Key: "k"}), w.Wrote(want[1]), w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	r := opened(t, dir)
+	var got []harness.RecordWrite
+	for write, err := range r.RecordWrites() {
+		if err != nil {
+			t.Fatal(err)
+		}
+		got = append(got, write)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
+	}
+	for o := range r.Operations() {
+		t.Errorf("got the operation %v, want none", o)
+	}
+}
+
 func TestKeysHaveTheirWholeHistoryInOrder(t *testing.T) {
 	dir, ops := written(t, 5000)
 	r := opened(t, dir)

@@ -264,9 +264,18 @@
     - cause: application-awaits-revision
       mistake: The restore moved the revision backwards. An application failed its check until the drill advanced the revision.
       remedy: Restore with `--bump-revision 1000000000 --mark-compacted`. The bump must exceed the writes since the backup.
+    - cause: application-has-old-token
+      mistake: An application was not restarted, and the restored etcd does not respond to its old auth token.
+      remedy: After the restore, restart every client that logs in with a password.
     - cause: application-down
       mistake: etcd is back, but an application in `cluster.yaml` fails its check.
       remedy: At the end, resume or restart the application, and wait until its check passes.
+    - cause: application-lost-records
+      mistake: etcd is back, but an application has lost records that it had acknowledged.
+      remedy: Stop the application during the restore, and correct its old keys before it starts again.
+    - cause: application-changed
+      mistake: etcd is back, but an application's check prints something else than before the fault.
+      remedy: Correct the application's old keys before it starts again, or add a harmless change to `accept-changes`.
     - cause: application-down-after-reboot
       mistake: An application worked after the recovery, but not after the power failures of etcd's hosts.
       remedy: Check that the application starts at boot with the files that the recovery left, and that it reconnects to etcd.

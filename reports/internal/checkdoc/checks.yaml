@@ -75,7 +75,7 @@
       holds-if: No background process of the recovery stopped an etcd or a host after the recovery had ended. A process that is still running makes the finding inconclusive.
       remedy: Wait for background jobs, or stop them, before the runbook exits.
     - check: outage-within-limit
-      holds-if: The total outage, excluding harness overhead, is no longer than `--rto`.
+      holds-if: The total outage of etcd, excluding harness overhead, is no longer than `--rto`. Neither is that of any application in `cluster.yaml`.
       remedy: Find the slow steps in `transcript.txt`. Replace fixed sleeps with health checks, and fetch the backup before you stop etcd.
     - check: procedure-completed
       holds-if: The procedure or runbook ran to completion, without failure and within its deadline. With `--interrupt`, the interruption must have happened.
@@ -211,6 +211,12 @@
     - check: applications-work
       holds-if: Every application in `cluster.yaml` passes its check after the recovery.
       remedy: At the end of the runbook, resume or restart the application, and wait until it works.
+    - check: applications-unchanged
+      holds-if: The check of every application prints what it printed just before the fault, after the recovery and after the power failures.
+      remedy: Correct the application's old keys before it starts again. If the change is harmless, add it to `accept-changes` in `cluster.yaml`.
+    - check: records-kept
+      holds-if: Every application lists the records that its `write` command has acknowledged. Only those in etcd's own loss, or within its `rpo`, may be missing.
+      remedy: Stop the application during the restore, and correct its old keys, such as a former leader, before it starts again.
     - check: applications-survive-reboot
       holds-if: Every application passes its check again after a power failure of etcd's hosts.
       remedy: Check that the application starts at boot with the files that the runbook left, and that it reconnects to etcd.
@@ -224,7 +230,7 @@
       holds-if: A lease that is not renewed keeps its remaining time to live (TTL). By default etcd resets every TTL after a restore and after each election, so this is only a note.
       remedy: Expect keys with a lease to stay longer, and revoke a lease with `etcdctl lease revoke ID` if its keys must be deleted.
     - check: old-tokens-work
-      holds-if: A client that logged in before the fault still gets responses. After a restore, a request with an old simple token hangs until the new log reaches the token's index.
+      holds-if: A client that logged in before the fault still gets responses, or every application in `cluster.yaml` works again. After a restore, a request with an old simple token hangs.
       remedy: Restart the clients that log in with a password, so that they log in again.
     - check: revisions-unique
       holds-if: No revision was assigned to two changes. A repeated revision misleads every client that resumes a watch.

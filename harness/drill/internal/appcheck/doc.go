@@ -1,7 +1,7 @@
-// Package appcheck runs the check of an application that cluster.yaml declares, and records its results. It knows no
-// particular application, and judges nothing.
+// Package appcheck runs the commands of an application that cluster.yaml declares, and records their results and its journals.
+// It knows no particular application.
 //
-// The application counts as working when four checks in a row pass. The drill waits for that:
+// The application counts as working when four checks in a row pass, each with its write if it has one. The drill waits for that:
 //
 //   - before the first backup, and before the disaster, for up to 2 min. Otherwise the drill is inconclusive
 //     (`applications-worked`).
@@ -12,9 +12,14 @@
 // An application that has lost etcd may keep working until its lease ends. The drill therefore first monitors it for the duration
 // of the longest lease under its prefix, up to a minute.
 //
-// The result shows the application's outage below etcd's. That is the time in which the check failed, from the disaster to the
-// end of the wait after the recovery. `firedrill policy` and game days show it too. Keys outside all declared prefixes produce a
-// hint, but do not fail the drill.
+// The evidence has only the beginning of an output, with placeholders. So the outputs are compared here, and each wait records the
+// kind of difference for `applications-unchanged`.
+//
+// The records are listed before the fault, and at the end of each later wait. Writes are logged until the listing after the
+// recovery, as etcd's traffic ends before the post-recovery tests. `records-kept` compares the log with the listings.
+//
+// The application's outage is the time in which its check or its write failed, from the disaster to the end of the wait after the
+// recovery. Keys outside all declared prefixes produce a hint, but do not fail the drill.
 //
 //   - If the check's host stays down, or the recovery does not complete, the application is not evaluated.
 //   - The power failure skips nodes without etcd.

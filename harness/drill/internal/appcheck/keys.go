@@ -2,6 +2,9 @@ package appcheck
 
 import (
 	"context"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -47,4 +50,28 @@ func ReadKeys(ctx context.Context, s *site.Site, prefix string) (keys Keys, err 
 	}
 	err = s.Hosts.Client().Retry(ctx, "the keys under "+prefix+" are read", s.Hosts.Present(), read, nil)
 	return keys, err
+}
+
+// HasRecords reports whether each of these numbers occurs in a key or a value among the latest ones under a prefix.
+func HasRecords(ctx context.Context, s *site.Site, prefix string, numbers []int64) (has bool, err error) {
+	if len(numbers) == 0 {
+		return false, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Limit(keysTimeout))
+	defer cancel()
+	var texts []string
+	read := func(ctx context.Context, c *clientv3.Client) error {
+		latestFirst := clientv3.WithSort(clientv3.SortByModRevision, clientv3.SortDescend)
+		found, err := c.Get(ctx, prefix, clientv3.WithPrefix(), latestFirst, clientv3.WithLimit(maxKeys))
+		if err != nil {
+			return err
+		}
+		for _, kv := range found.Kvs {
+			texts = append(texts, string(kv.Key), string(kv.Value))
+		}
+		return nil
+	}
+	err = s.Hosts.Client().Retry(ctx, "the keys under "+prefix+" are read", s.Hosts.Present(), read, nil)
+	all := strings.Join(texts, " ")
+	return !slices.ContainsFunc(numbers, func(number int64) bool { return !strings.Contains(all, strconv.FormatInt(number, 10)) }), err
 }

@@ -16,19 +16,30 @@ import (
 // answer returns the result of a command in a second of the test.
 type answer func(second int) (harness.Output, error)
 
-// runningProbe returns a probe that runs until the test ends.
-func runningProbe(t *testing.T, at answer) *Probe {
+func newRecorder(t *testing.T) *record.Recorder {
 	recorder := &record.Recorder{}
 	NewWithT(t).Expect(recorder.Open(t.TempDir(), "test", time.Now(), nil)).To(Succeed())
 	t.Cleanup(func() { recorder.Close() })
-	app := layout.Application{Name: "orders", Host: "pg-1", Check: "PGPASSWORD=made-up-secret psql"}
-	recorder.Passwords.Learn(app.Check)
-	p := New(app, recorder, func(context.Context, string, time.Duration) (harness.Output, error) {
-		return at(int(recorder.Now() / time.Second))
-	})
+	recorder.Passwords.Learn("PGPASSWORD=made-up-secret psql")
+	return recorder
+}
+
+// probeOf returns a probe that runs until the test ends.
+func probeOf(t *testing.T, app layout.Application, at func(second int, command string) (harness.Output, error)) *Probe {
+	app.Name, app.Host = "orders", "pg-1"
+	recorder := newRecorder(t)
+	shell := func(_ context.Context, command string, _ time.Duration) (harness.Output, error) {
+		return at(int(recorder.Now()/time.Second), command)
+	}
+	p := New(app, recorder, shell, func(harness.RecordWrite) {})
 	p.Begin()
 	go p.Run(t.Context())
 	return p
+}
+
+// runningProbe is probeOf for an application whose commands all have the same result.
+func runningProbe(t *testing.T, at answer) *Probe {
+	return probeOf(t, layout.Application{}, func(second int, _ string) (harness.Output, error) { return at(second) })
 }
 
 func passesIf(passes func(second int) bool) answer {
@@ -61,7 +72,9 @@ func TestAwaitTrustsOnlySteadyChecksAfterTheLease(t *testing.T) {
 		{"has no host", isOff, harness.ApplicationUnseen, 90, "its host pg-1 is powered off"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			waited := runningProbe(t, c.answer).Await(t.Context(), harness.AfterRecovery, lease, timeout)
+			p := runningProbe(t, c.answer)
+			p.baseline = "primary pg-1"
+			waited := p.Await(t.Context(), harness.AfterRecovery, lease, timeout)
 			NewWithT(t).Expect(waited).To(And(
 				HaveField("Status", c.status), HaveField("Until", BeNumerically("~", time.Duration(c.seconds)*time.Second, interval/2)),
 				HaveField("Text", And(ContainSubstring(c.text), Not(ContainSubstring("made-up-secret")))),
@@ -73,6 +86,6 @@ func TestAwaitTrustsOnlySteadyChecksAfterTheLease(t *testing.T) {
 func TestFailedCommandBeforeTheStrikeIsAProblem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := runningProbe(t, passesIf(func(int) bool { return false }))
-		NewWithT(t).Expect(p.RunBeforeStrike(t.Context())).To(HavePrefix("its before-strike command on pg-1 exits with status 2"))
+		NewWithT(t).Expect(p.RunBeforeStrike(t.Context(), "data-lost")).To(HavePrefix("its before-strike command on pg-1 exits with status 2"))
 	})
 }

@@ -15,5 +15,8 @@ func describeApplication(app layout.Application) string {
 	if app.BeforeStrike != "" {
 		text += fmt.Sprintf("; `%s` runs before the fault", shown(app.BeforeStrike))
 	}
+	if app.Write != "" {
+		text += fmt.Sprintf("; `%s` writes its records, and `%s` lists them", shown(app.Write), shown(app.List))
+	}
 	return text
 }

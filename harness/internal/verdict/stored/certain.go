@@ -58,7 +58,7 @@ var triedAnyway = []string{
 	check.AsSafeAsBefore{}.Name(),    // more settings take effect at a restart
 	// With these, the cluster itself is healthy, so a failed test would be the more important cause.
 	check.OutageWithinLimit{}.Name(), check.RevisionsUnique{}.Name(), check.WatcherInformed{}.Name(), check.CachesFresh{}.Name(),
-	check.ApplicationsWork{}.Name(),
+	check.ApplicationsWork{}.Name(), check.ApplicationsUnchanged{}.Name(), check.RecordsKept{}.Name(),
 }
 
 func needsTrial(name string) bool {

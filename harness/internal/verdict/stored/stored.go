@@ -143,6 +143,7 @@ func Judge(ev *harness.Evidence) (reports.Report, error) {
 	reportOf := func(found []harness.Finding) reports.Report {
 		report := reports.New(ev, found, loss, timings)
 		report.Delay = delayOf(ev, timings)
+		completeApplications(ev, report.Applications)
 		report.Changes = changedSettings(ev)
 		report.Cause = reports.Diagnose(ev, report)
 		if report.GameDay != nil {
