@@ -120,7 +120,7 @@ func expectRecordsLost(report reports.Report) {
 
 func expectOldToken(report reports.Report) {
 	expectVerdict(report, harness.Violated)
-	expectFinding(report, "old-tokens-work", harness.Violated, "orders did not work")
+	expectFinding(report, "old-tokens-work", harness.Violated, "orders and shop did not work")
 	expectFinding(report, "records-kept", harness.Inconclusive, "not seen to work")
 	Expect(report.Cause.Text).To(And(ContainSubstring("The last error of orders on m1"), ContainSubstring("timed out"), Not(ContainSubstring("made-up-5"))))
 }

@@ -30,7 +30,6 @@ docker inspect --format '{{if .State.Running}}{{.State.StartedAt}}{{end}}' %[1]s
 )
 
 // RecordJournals stores the logs of a host's services, and of the containers next to etcd's. Errors before since are not quoted.
-// A log that cannot be read is left out, because the host may be lost.
 func RecordJournals(ctx context.Context, recorder *record.Recorder, shell Shell, host layout.Member, stage harness.ApplicationStage, since time.Duration) error {
 	type source struct{ name, script string }
 	var sources []source
@@ -45,8 +44,12 @@ func RecordJournals(ctx context.Context, recorder *record.Recorder, shell Shell,
 
 	for _, s := range sources {
 		begun := recorder.Now()
-		out, err := shell(ctx, fmt.Sprintf(s.script, words.Quote(s.name)), journalTimeout)
-		if err != nil || out.ExitCode != 0 {
+		out, err := shell(ctx, fmt.Sprintf(s.script, words.ScriptWord(s.name)), journalTimeout)
+		if err != nil { // the host may be lost
+			return nil
+		}
+		if out.ExitCode != 0 {
+			recorder.Say(harness.DrillEvent, host.Host, "the log of %s cannot be read: %s", s.name, oneLine(recorder.Passwords.Output(out.Stderr)))
 			continue
 		}
 		started, entries := parseJournal(out.Stdout, begun, func(text string) string { return recorder.Passwords.Output(strings.ToValidUTF8(text, "�")) })

@@ -36,6 +36,7 @@ type Probe struct {
 	changes  int           // how often the check's output has changed
 	records  *records      // nil without a write command
 	baseline string        // the check's output at the end of the last wait before the fault
+	awaited  string        // and at the end of the last wait
 	settles  time.Duration // no wait ends before this offset
 
 	mu      sync.Mutex
@@ -206,6 +207,7 @@ func (p *Probe) Await(ctx context.Context, stage harness.ApplicationStage, lease
 	if err != nil {
 		r = result{state: harness.ApplicationState{Status: harness.ApplicationUnseen, Text: "the drill was stopped"}}
 	}
+	p.awaited = r.output
 	if stage == harness.BeforeStrike {
 		p.baseline = r.output
 	}
@@ -215,7 +217,8 @@ func (p *Probe) Await(ctx context.Context, stage harness.ApplicationStage, lease
 // hasSettled reports whether waiting any longer for another output is pointless.
 func (p *Probe) hasSettled(stage harness.ApplicationStage, r result) bool {
 	change := p.changeOf(r)
-	return r.repeats >= minPasses && (stage == harness.BeforeStrike || change == nil || change.Kind != harness.OutputChanged)
+	mayComeBack := stage != harness.BeforeStrike && change != nil && change.Kind == harness.OutputChanged && r.output != p.awaited
+	return r.repeats >= minPasses && !mayComeBack
 }
 
 // AwaitOnePass runs the check until it passes, and records no state. Run must have ended.
@@ -233,7 +236,7 @@ func (p *Probe) AwaitOnePass(ctx context.Context, stage harness.ApplicationStage
 // the command succeeds.
 func (p *Probe) RunBeforeStrike(ctx context.Context, scenario string) (problem string) {
 	p.say("running the before-strike command of %s", p.app.Name)
-	out, err := p.shell(ctx, "export DISASTER="+words.Quote(scenario)+"; "+p.app.BeforeStrike, beforeStrikeTimeout)
+	out, err := p.shell(ctx, "export DISASTER="+words.ScriptWord(scenario)+"; "+p.app.BeforeStrike, beforeStrikeTimeout)
 	p.settles = p.recorder.Now() + (minPasses-1)*interval // so that some checks and records follow the change
 	switch {
 	case err != nil:

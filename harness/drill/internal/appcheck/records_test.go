@@ -83,13 +83,13 @@ func TestEveryFormOfWriteGetsANewNumber(t *testing.T) {
 	g := NewWithT(t)
 	program := filepath.Join(t.TempDir(), "insert")
 	g.Expect(os.WriteFile(program, []byte("#!/bin/sh\necho $1\n"), 0o700)).To(Succeed())
-	sh := func(ctx context.Context, command string, _ time.Duration) (harness.Output, error) {
-		out, err := exec.CommandContext(ctx, "sh", "-c", command).Output()
+	sh := func(ctx context.Context, command string, limit time.Duration) (harness.Output, error) {
+		out, err := exec.CommandContext(ctx, "sh", "-c", limited(command, limit)).Output()
 		return harness.Output{Stdout: string(out)}, err
 	}
 	var logged []harness.RecordWrite
 	p := New(layout.Application{Write: "unset"}, newRecorder(t), sh, func(w harness.RecordWrite) { logged = append(logged, w) })
-	for i, command := range []string{program + "\n", "echo $1 # a comment", "printenv RECORD"} {
+	for i, command := range []string{program + "\n", "echo $1 # a comment", "set -e\nprintenv RECORD\n"} {
 		p.app.Write = command
 		number := p.records.first + int64(i)
 		g.Expect(p.write(t.Context())).To(HaveField("Stdout", fmt.Sprintln(number)), command)

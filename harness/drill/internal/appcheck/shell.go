@@ -36,8 +36,13 @@ func ShellOn(hosts *site.Hosts, name string) Shell {
 		if at < 0 || hosts.IsCutOff(all[at]) {
 			return harness.Output{}, harness.ErrHostGone
 		}
-		return all[at].Run(ctx, fmt.Sprintf("/usr/bin/timeout --kill-after=1 %.0f /bin/sh -c %s", limit.Seconds(), words.Quote(command)))
+		return all[at].Run(ctx, limited(command, limit))
 	}
+}
+
+// limited returns a script that runs a command with a time limit.
+func limited(command string, limit time.Duration) string {
+	return fmt.Sprintf("/usr/bin/timeout --kill-after=1 %.0f /bin/sh -c %s", limit.Seconds(), words.SingleQuote(command))
 }
 
 // hostProblem describes an error of a Shell.
