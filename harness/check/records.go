@@ -106,7 +106,8 @@ func (r *RecordCount) countLost(ev *harness.Evidence, records harness.NumberedRe
 	r.LostSpan = lost[len(lost)-1].Return - lost[0].Return
 
 	replaced, isReplaced := ev.At(harness.HistoryReplaced)
-	from, until := time.Duration(math.MaxInt64), max(replaced, ev.Marks[harness.ProcedureBegan], ev.Marks[harness.TookEffect])
+	from := time.Duration(math.MaxInt64)
+	until := max(replaced, ev.Marks[harness.ProcedureBegan], ev.Marks[harness.TookEffect])
 	if records.RPO > 0 {
 		from = ev.Marks[harness.Struck] - records.RPO
 	}

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/appcheck"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
@@ -88,4 +89,16 @@ func TestAnApplicationIsWatchedUntilItsLeaseHasEnded(t *testing.T) {
 	g.Expect(app.confirm(beginWait())).To(MatchError(context.Canceled))
 	g.Expect(app.recordPowerCuts(beginWait())).To(Succeed())
 	g.Expect(watching).To(HaveExactElements(HavePrefix("watching orders for"), HavePrefix("watching orders for 50 s")))
+}
+
+func TestApplicationsAddTheirChecksAndFallUnderTheRTO(t *testing.T) {
+	g := NewWithT(t)
+	chosen := func(app layout.Application) []harness.Check {
+		c := checks{promises: []harness.Check{check.OutageWithinLimit{Limit: time.Minute}}}
+		c.addForApplications(harness.Scenario{}, []layout.Application{{}, app})
+		return c.promises
+	}
+	always := []harness.Check{check.OutageWithinLimit{Limit: time.Minute, Applications: true}, check.ApplicationsWork{}, check.ApplicationsUnchanged{}}
+	g.Expect(chosen(layout.Application{})).To(Equal(always))
+	g.Expect(chosen(layout.Application{Write: "insert"})).To(Equal(append(always, check.RecordsKept{})))
 }

@@ -85,7 +85,7 @@ type Wall struct {
 
 	// RTO is the longest outage with which the team passes; 0: there is no limit.
 	RTO time.Duration `json:"rto_ns,omitempty"`
-	// Outage is the time without acknowledged writes since the fault, without pauses. It is 0 before the alarm.
+	// Outage is the longest outage of etcd or an application since the fault, without pauses. It is 0 before the alarm.
 	Outage time.Duration `json:"outage_ns,omitempty"`
 
 	// Recovered is what counts as recovered, a sentence for each condition. It is empty before

@@ -76,7 +76,9 @@ func (c *Cluster) validateApplication(app Application) error {
 // validateData checks the keys that decide how the application's data is judged.
 func (a Application) validateData() error {
 	const commands = "write stores the record whose number is $1, and list prints the numbers of all records"
-	switch hasWrite, hasList := strings.TrimSpace(a.Write) != "", strings.TrimSpace(a.List) != ""; {
+	hasWrite := strings.TrimSpace(a.Write) != ""
+	hasList := strings.TrimSpace(a.List) != ""
+	switch {
 	case !hasList && a.Write+a.List != "":
 		return hint.Add(fmt.Errorf("the application %s has no list command to go with write", a.Name), commands)
 	case !hasWrite && hasList:

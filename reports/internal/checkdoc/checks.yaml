@@ -365,6 +365,9 @@
 - title: Targets of a policy
   note: '`firedrill policy` evaluates each target over all runs of a sweep. The worst target decides the verdict.'
   checks:
+    - check: application-records
+      holds-if: In no run did an application lose more records than `records-kept` allows. Runs that the statistics exclude count too.
+      remedy: Run `firedrill check DIR` on the evidence of that run.
     - check: backup-schedule
       holds-if: The policy's interval is within 5% of the schedule of your backup job. It is evaluated only if the drills saw a schedule.
       remedy: Correct the interval or the job's schedule. The RPO is evaluated against the schedule in either case.
@@ -378,5 +381,5 @@
       holds-if: 'The worst possible loss is within the policy''s RPO, and `loss-bound` passed. That loss is computed: the time between two snapshots plus the longest backup.'
       remedy: Shorten the interval, speed up the backup, or set a longer RPO. Each configuration requires three measured runs.
     - check: rto
-      holds-if: In every run, the total outage, excluding harness overhead, is no longer than the policy's RTO.
+      holds-if: In every run, the total outage of etcd and of each application, excluding harness overhead, is no longer than the policy's RTO.
       remedy: Find the longest phase in the result. Shrink the database, use a faster store or disk, or set a longer RTO. Each configuration requires three measured runs.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
 const (
@@ -25,7 +26,7 @@ type outputs struct {
 // acceptedPart is an entry of accept-changes.
 type acceptedPart struct {
 	written string
-	pattern *regexp.Regexp
+	pattern *lazyregexp.Regexp
 }
 
 func newOutputs(acceptChanges []string) outputs {
@@ -37,7 +38,7 @@ func newOutputs(acceptChanges []string) outputs {
 		if strings.HasSuffix(written, "*") {
 			pattern += `\S*`
 		}
-		o.accepted = append(o.accepted, acceptedPart{written, regexp.MustCompile(pattern)})
+		o.accepted = append(o.accepted, acceptedPart{written, lazyregexp.New(pattern)})
 	}
 	return o
 }
@@ -59,11 +60,12 @@ func (o outputs) differences(from, to string) (positions []int) {
 	covered := func(output string) []string {
 		output = singleSpaced(output)
 		for _, part := range o.accepted {
-			output = part.pattern.ReplaceAllLiteralString(output, part.written)
+			output = part.pattern.ReplaceAllStringFunc(output, func(string) string { return part.written })
 		}
 		return strings.Fields(output)
 	}
-	was, is := covered(from), covered(to)
+	was := covered(from)
+	is := covered(to)
 	for i := range max(len(was), len(is)) {
 		if i >= min(len(was), len(is)) || was[i] != is[i] {
 			positions = append(positions, i)

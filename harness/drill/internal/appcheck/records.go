@@ -17,8 +17,8 @@ import (
 
 const (
 	listTimeout = 30 * time.Second
-	// listPatience is how long a listing is repeated while it fails or lacks records, because it may read from a replica.
-	listPatience = 10 * time.Second
+	// maxListRetry is how long a listing is repeated while it fails or lacks records, because it may read from a replica.
+	maxListRetry = 10 * time.Second
 	// The first number is random, so that no earlier drill or other data has used it. All have nine digits, and fit into 32 bits.
 	minFirstNumber, maxFirstNumber = 100_000_000, 900_000_000
 )
@@ -96,7 +96,7 @@ func (p *Probe) List(ctx context.Context, stage harness.ApplicationStage) (probl
 			listing.Problem = problem
 		}
 		missing = slices.DeleteFunc(slices.Clone(expected), listing.Has)
-		return (listing.Problem == "" && len(missing) == 0) || p.recorder.Now() >= listing.At+listPatience, ""
+		return (listing.Problem == "" && len(missing) == 0) || p.recorder.Now() >= listing.At+maxListRetry, ""
 	})
 	p.recorder.AddRecordListing(p.app.Name, listing)
 	if listing.Problem != "" || len(missing) == 0 {

@@ -28,9 +28,12 @@ func (g *GameDay) Wall() gameday.Wall {
 	if w.Alarm > 0 {
 		w.Recovered = g.recovered()
 	}
-	w.Applications = applicationsOnWall(g.recorder.Evidence(), w.Now)
+	w.Applications = applicationsOnWall(g.recorder.Evidence(), w.Now, g.state.pausedBetween)
 	for i := range w.Applications {
 		app := &w.Applications[i]
+		if w.Phase == gameday.Alarm { // the RTO applies to the longest outage
+			w.Outage = max(w.Outage, app.Outage)
+		}
 		app.Text = g.recorder.Output.Text(g.recorder.Passwords.Known(app.Text))
 		app.Former = g.recorder.Output.Text(g.recorder.Passwords.Known(app.Former))
 	}
