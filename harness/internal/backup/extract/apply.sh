@@ -53,6 +53,13 @@ case ${1--h} in -*)
     exit 2
     ;;
 esac
+
+# etcdctl txn has no timeout, so it would wait forever for a wrong endpoint. A refusal shows that etcd answers, too.
+answer=$("$@" get --keys-only firedrill-probe 2>&1 </dev/null) || case $answer in
+    *"etcdserver: permission denied"*) ;;
+    *) fail "etcdctl cannot read from etcd: $answer" "check its endpoint, certificates and user" ;;
+esac
+
 for file in "$(dirname -- "$0")"/*.txn; do
     apply "$file" "$@"
 done

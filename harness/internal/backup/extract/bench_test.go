@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 )
 
-// BenchmarkExtract1GiB gets 10,000 keys of 1 KiB from a snapshot in two ways: by an extraction that writes its files, and by
+// BenchmarkExtract1GiB gets 10,000 keys of 1 KiB from a plain snapshot file in two ways: by an extraction that writes its files, and by
 // `etcdutl snapshot restore`, a temporary etcd and `etcdctl get`. More than half of that time, or 128 MiB of memory, is a failure.
 //
 // It needs 3 GiB of disk, so it runs only if FIREDRILL_BENCH=full. FIREDRILL_BENCH_MIB sets another size.

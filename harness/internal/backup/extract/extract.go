@@ -63,9 +63,9 @@ func Run(ctx context.Context, o Options) (_ Result, err error) {
 	x.From = backup.Snapshot
 	x.old = backup.keys
 
+	var against opened
 	if o.Against != "" {
-		against, err := x.open(ctx, o.Against)
-		if err != nil {
+		if against, err = x.open(ctx, o.Against); err != nil {
 			return Result{}, fmt.Errorf("--against: %w", err)
 		}
 		defer against.file.Close()
@@ -81,7 +81,7 @@ func Run(ctx context.Context, o Options) (_ Result, err error) {
 	} else {
 		err = x.extractKeys(ctx, out)
 	}
-	if err != nil {
+	if err := errors.Join(backup.checkUnchanged(), against.checkUnchanged(), err); err != nil {
 		return Result{}, err
 	}
 	if out != nil && x.Missing > 0 {

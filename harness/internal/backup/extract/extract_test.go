@@ -81,16 +81,16 @@ func TestDamagedPagesGiveAnErrorAndNoCrash(t *testing.T) {
 	}
 }
 
-// interruptedAfterAFile is a context that ends when the first file has been written.
-type interruptedAfterAFile struct {
+// afterAFile is a context that calls do when the first file has been written.
+type afterAFile struct {
 	context.Context
-	cancel  func()
+	do      func()
 	pattern string
 }
 
-func (c interruptedAfterAFile) Err() error {
+func (c afterAFile) Err() error {
 	if written, _ := filepath.Glob(c.pattern); len(written) > 0 {
-		c.cancel()
+		c.do()
 	}
 	return c.Context.Err()
 }
@@ -100,8 +100,17 @@ func TestInterruptionLeavesNoFile(t *testing.T) {
 	dir := t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if err := tryIn(interruptedAfterAFile{ctx, cancel, dir + "/.out.*/*.txn"}, t, dir, Options{Backup: backup}); !errors.Is(err, context.Canceled) {
+	if err := tryIn(afterAFile{ctx, cancel, dir + "/.out.*/*.txn"}, t, dir, Options{Backup: backup}); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want the interruption", err)
+	}
+}
+
+func TestBackupThatChangesMeanwhileLeavesNoFile(t *testing.T) {
+	backup := generated(t, 3*DefaultOperations, 10)
+	dir := t.TempDir()
+	touch := func() { _ = os.Chtimes(backup, time.Time{}, time.Now().Add(time.Hour)) } // a failure shows below
+	if err := tryIn(afterAFile{t.Context(), touch, dir + "/.out.*/*.txn"}, t, dir, Options{Backup: backup}); err == nil || !strings.Contains(err.Error(), "has changed") {
+		t.Errorf("got %v, want an error about the change", err)
 	}
 }
 

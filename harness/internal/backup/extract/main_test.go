@@ -122,13 +122,13 @@ func (s *server) get(prefix string) map[string]record {
 }
 
 // apply runs the script of an output directory with the real etcdctl.
-func (s *server) apply(dir string) (string, error) {
+func (s *server) apply(dir string, flags ...string) (string, error) {
 	s.t.Helper()
 	self, err := os.Executable()
 	must(s.t, err)
 	etcdctl := filepath.Join(s.t.TempDir(), "etcdctl")
 	must(s.t, os.Symlink(self, etcdctl))
-	out, err := exec.CommandContext(s.t.Context(), "sh", filepath.Join(dir, applyFile), etcdctl, s.endpointFlag()).CombinedOutput()
+	out, err := exec.CommandContext(s.t.Context(), "sh", append([]string{filepath.Join(dir, applyFile), etcdctl, s.endpointFlag()}, flags...)...).CombinedOutput()
 	return string(out), err
 }
 

@@ -43,17 +43,32 @@ type transaction struct {
 
 func cost(key string, value []byte) int { return 3*len(key) + len(value) + keyOverhead }
 
-// add uses Go's quoting, which etcdctl reads with %q (Argify and ParseCompare in etcdctl/ctlv3/command).
 func (t *transaction) add(key string, value []byte) {
-	t.compares = fmt.Appendf(t.compares, "create(%+q) = \"0\"\n", key)
-	t.puts = fmt.Appendf(t.puts, "put -- %+q %+q\n", key, value)
-	t.gets = fmt.Appendf(t.gets, "get --keys-only -- %+q\n", key)
+	name := quote([]byte(key))
+	t.compares = fmt.Appendf(t.compares, "create(%s) = \"0\"\n", name)
+	t.puts = fmt.Appendf(t.puts, "put -- %s %s\n", name, quote(value))
+	t.gets = fmt.Appendf(t.gets, "get --keys-only -- %s\n", name)
 	t.keys++
 	t.bytes += cost(key, value)
 }
 
 func (t *transaction) text() []byte {
 	return fmt.Appendf(nil, "%s\n%s\n%s\n", t.compares, t.puts, t.gets)
+}
+
+// quote returns a string literal of Go in ASCII, which etcdctl reads with %q (Argify and ParseCompare in
+// etcdctl/ctlv3/command). strconv takes several times as long for binary values.
+func quote(text []byte) []byte {
+	const digits = "0123456789abcdef"
+	quoted := append(make([]byte, 0, 4*len(text)+2), '"')
+	for _, c := range text {
+		if c < ' ' || c > '~' || c == '"' || c == '\\' {
+			quoted = append(quoted, '\\', 'x', digits[c>>4], digits[c&15])
+		} else {
+			quoted = append(quoted, c)
+		}
+	}
+	return append(quoted, '"')
 }
 
 // largeKey is a key that fills a request by itself.

@@ -102,3 +102,22 @@ func TestApplyFailsUnlessEveryKeyExists(t *testing.T) {
 		}
 	}
 }
+
+func TestApplyNeedsOnlyThePrefixAndEndsWithoutEtcd(t *testing.T) {
+	s := startServer(t, "", "--bcrypt-cost=4")
+	for _, line := range []string{
+		"user add root:root", "user grant-role root root", "user add app:app", "role add app", "user grant-role app app",
+		"role grant-permission app readwrite /app/ --prefix", "auth enable",
+	} {
+		runTool(t, "etcdctl", append(strings.Fields(line), s.endpointFlag())...)
+	}
+	dir := extracted(t, Options{Backup: generated(t, 2, 10), Prefixes: []string{"/app/"}}).Written
+	if out, err := s.apply(dir, "--user=app:app"); err != nil {
+		t.Errorf("got %v and %q, want success", err, out)
+	}
+
+	must(t, s.cluster.Stop())
+	if out, err := s.apply(dir, "--command-timeout=100ms"); err == nil || !strings.Contains(out, "cannot read from etcd") {
+		t.Errorf("got %v and %q without etcd, want a failure that says so", err, out)
+	}
+}

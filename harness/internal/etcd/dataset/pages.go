@@ -75,6 +75,8 @@ type pageCheck struct {
 	meta  *meta
 	pages uint64  // number of pages in the database
 	seen  big.Int // a bit for each page that is used or free
+
+	buffers [maxDepth + 1][]byte // for the page that is open at each depth
 }
 
 func (c *pageCheck) run() error {
@@ -82,7 +84,7 @@ func (c *pageCheck) run() error {
 		return err
 	}
 	for id := range uint64(2) {
-		if _, err := c.open(id, metaPage); err != nil {
+		if _, err := c.open(id, metaPage, 0); err != nil {
 			return err
 		}
 	}
@@ -135,8 +137,9 @@ func (p page) read(at, n int64) ([]byte, error) {
 	return part, err
 }
 
-// open claims a page and its overflow pages. Its type must be one of the bits in kinds.
-func (c *pageCheck) open(id uint64, kinds uint16) (p page, err error) {
+// open claims a page and its overflow pages. Its type must be one of the bits in kinds. Its bytes are valid until the next
+// page of that depth is opened.
+func (c *pageCheck) open(id uint64, kinds uint16, depth int) (p page, err error) {
 	if err := context.Cause(c.ctx); err != nil {
 		return p, err
 	}
@@ -144,7 +147,10 @@ func (c *pageCheck) open(id uint64, kinds uint16) (p page, err error) {
 		return p, err
 	}
 	at := int64(id) * c.meta.pageBytes
-	p = page{id: id, start: make([]byte, c.meta.pageBytes)}
+	if c.buffers[depth] == nil {
+		c.buffers[depth] = make([]byte, c.meta.pageBytes)
+	}
+	p = page{id: id, start: c.buffers[depth]}
 	if _, err := c.file.ReadAt(p.start, at); err != nil {
 		return p, err
 	}
@@ -164,7 +170,7 @@ func (c *pageCheck) open(id uint64, kinds uint16) (p page, err error) {
 // freelist claims the free pages.
 func (c *pageCheck) freelist() error {
 	const idBytes = 8
-	p, err := c.open(c.meta.freelist, freelistPage)
+	p, err := c.open(c.meta.freelist, freelistPage, 0)
 	if err != nil {
 		return err
 	}
@@ -194,7 +200,7 @@ func (c *pageCheck) tree(bucket string, id uint64, keys keyRange, depth int) err
 	if depth > maxDepth {
 		return damagedPages("page %d is nested more than %d levels deep", id, maxDepth)
 	}
-	p, err := c.open(id, branchPage|leafPage)
+	p, err := c.open(id, branchPage|leafPage, depth)
 	switch {
 	case err != nil:
 		return err
