@@ -88,8 +88,8 @@ pack_job() {
 
 test_job_on() {
     echo "$1: taking a test backup."
-    send_job "$1"
-    run_on_hosts "$1" test_backup_job "$(job_path)"
+    send_files "$1" job.tar
+    run_on_hosts "$1" test_backup_job "$(host_files_path)"
     ((${#failed_hosts[@]} == 0)) || fail_step "the test backup"
 
     # age authenticates each 64 KiB before it prints them, so the error about the missing rest does not matter.
@@ -102,21 +102,10 @@ test_job_on() {
 }
 
 install_job_on() {
-    send_job "$1"
-    try_step "$1" install_backup_job "$(job_path)" || fail_step "the installation"
+    send_files "$1" job.tar
+    try_step "$1" install_backup_job "$(host_files_path)" || fail_step "the installation"
     echo "$1: the job is scheduled, and has saved ${seen[$1,saved_as]}"
 }
-
-job_path() { echo "/run/etcd-backup-$run_id"; }
-
-send_job() {
-    start_jobs "$1" upload_job
-    await_jobs 60 "the copy"
-    ((${#failed_hosts[@]} == 0)) || fail_step "copying the job"
-}
-
-# shellcheck disable=SC2016 # the host expands it
-upload_job() { as_root "$1" sh -c 'mkdir -m 700 "$0" && cat >"$0/job.tar"' "$(job_path)" <"$scratch/$1.job.tar"; }
 
 check_requirements() { check_backup_job; }
 

@@ -29,7 +29,6 @@ restores_data=yes
 main() {
     (($# == 1)) || usage_error "name one snapshot"
     fetch_snapshot "$1"
-    warn_of_other_clusters "$1"
     choose_hosts
     set_up_empty_hosts "$1"
     finish_earlier_run "Finish the interrupted restore of $1?"

@@ -12,7 +12,7 @@ main() {
     forget_success
     read_job_settings /opt/etcd-backup/facts.bash /etc/etcd-backup.conf
     prepare_archive
-    name_archive
+    archive=etcd-$stamp-r$db_revision-$cluster_id-$host.tar.age
     publish "$archive"
     record_backup "$archive"
 

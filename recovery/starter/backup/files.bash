@@ -8,6 +8,7 @@ pack_files() {
     required_files+=("${config_files[@]}" "${extra_files[@]}")
     find_control_plane_files
 
+    # The directories and the links are saved too, so that they keep their owners and their targets.
     list_files | sort -u | while IFS='' read -r file; do
         [[ ! -f $file ]] || list_with_parents "$file"
     done | sort -u >"$staging_dir/names"
@@ -102,20 +103,3 @@ list_named_files() {
 
 # list_small_files PATH TEST... prints text files, and so leaves out programs and copies of the database.
 list_small_files() { find -L "$@" -type f -size -1024k ! -name '*.log' -exec grep -Il '' {} + 2>/dev/null || true; }
-
-# list_with_parents FILE prints each directory and link on the way to a file, so that they keep their owners and their targets.
-list_with_parents() {
-    local rest=${1#/}/ path='' target
-    while [[ $rest ]]; do
-        path+=/${rest%%/*} rest=${rest#*/}
-        case $path in
-            */ | */.) path=${path%/*} ;;
-            */..) path=${path%/*} path=${path%/*} ;;
-            *) echo ".$path" ;;
-        esac
-        [[ -L $path ]] || continue
-        target=$(readlink "$path")
-        rest=$target/$rest path=${path%/*}
-        [[ $target != /* ]] || path=''
-    done
-}

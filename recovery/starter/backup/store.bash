@@ -9,9 +9,6 @@ run_s3() { aws ${s3_endpoint:+--endpoint-url "$s3_endpoint"} s3 "$@"; }
 
 list_destination() { if is_in_s3; then run_s3 ls "$destination/" | names_in_s3; else ls -A "$destination/"; fi; }
 
-# is_stored NAME
-is_stored() { if is_in_s3; then run_s3 ls "$destination/$1" &>/dev/null; else [[ -e $destination/$1 ]]; fi; }
-
 # print_stored NAME
 print_stored() { if is_in_s3; then run_s3 cp --only-show-errors "$destination/$1" -; else cat "$destination/$1"; fi; }
 
@@ -68,14 +65,6 @@ discard_unfinished_files() {
 
 # hidden_name EXTENSION prints the name of a file that belongs to this machine.
 hidden_name() { echo ".etcd-$cluster_id-$machine-$host.$1"; }
-
-# name_archive sets archive. A copy with the same cluster ID may have begun a backup in the same second.
-name_archive() {
-    archive=etcd-$stamp-r$db_revision-$cluster_id-$host.tar.age
-    is_stored "$archive" || return 0
-    sleep 1
-    archive=etcd-$(date -u +%Y%m%dT%H%M%SZ)-r$db_revision-$cluster_id-$host.tar.age
-}
 
 # publish NAME
 publish() {

@@ -15,9 +15,7 @@ set_up_empty_hosts() {
     review_again review_empty_hosts
     ((${#empty[@]})) || return 0
 
-    start_jobs "${empty[*]}" upload_host_files
-    await_jobs "$timeout" "the copy"
-    ((${#failed_hosts[@]} == 0)) || fail_step "copying the settings"
+    send_files "${empty[*]}" files.tar.gz
     require_fitting_files
 
     unfinished="The recovery is unfinished, and etcd cannot start on ${empty[*]}."
@@ -232,5 +230,12 @@ require_fitting_files() {
     [[ -z $doubts ]] || confirm "etcd may not work with these files, and nothing is installed yet. Install them on ${empty[*]}?" anyway
 }
 
+# send_files HOSTS NAME copies $scratch/HOST.NAME into a private directory on each host.
+send_files() {
+    start_jobs "$1" upload_file "$2"
+    await_jobs "$timeout" "the copy"
+    ((${#failed_hosts[@]} == 0)) || fail_step "copying $2"
+}
+
 # shellcheck disable=SC2016 # the host expands it
-upload_host_files() { as_root "$1" sh -c 'mkdir -m 700 "$0" && cat >"$0/files.tar.gz"' "$(host_files_path)" <"$scratch/$1.files.tar.gz"; }
+upload_file() { as_root "$1" sh -c 'mkdir -m 700 "$0" && cat >"$0/$1"' "$(host_files_path)" "$2" <"$scratch/$1.$2"; }

@@ -57,11 +57,8 @@ describe_job_fault() {
 # check_private_key opens a text that is encrypted like each host's backups. Unless you name the key, it never prompts.
 check_private_key() {
     local host opened=() closed=()
-    if ! command -v age >/dev/null; then
-        echo "The private key was not tried, and no archive was opened, because age is missing."
-        return
-    elif ((${#chosen_keys[@]} == 0)) && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; then
-        echo "The private key was not tried, and no archive was opened, because $age_identity is missing or protected: pass --age-identity FILE."
+    if ! command -v age >/dev/null || { ((${#chosen_keys[@]} == 0)) && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; }; then
+        echo "The private key was not tried, and no archive was opened. That needs age, and $age_identity without a passphrase, or --age-identity."
         return
     elif ! find_key; then
         problems+=("the private key $age_identity is missing")

@@ -70,20 +70,6 @@ index_archives() {
     done < <(all_names "$@")
 }
 
-# warn_of_other_clusters ARCHIVE looks for a cluster that has written to the same place since this one's first archive.
-warn_of_other_clusters() {
-    local named=${1##*/} cluster since
-    parse_archive_name "$named" || return 0
-    index_archives "$(directory_of "$1")"
-    [[ $newest_archive ]] || say "Cannot list $(directory_of "$1"), so it was not searched for newer archives of another cluster ID."
-    since=${first_archive[${archive_cluster:-none}]:-$named}
-    for cluster in "${!last_archive[@]}"; do
-        [[ $cluster != none && $cluster != "$archive_cluster" && ${last_archive[$cluster]} > $since ]] || continue
-        warn "The cluster $cluster has backups in the same place, up to ${last_archive[$cluster]}. It may be production, a copy, or" \
-            "the result of an earlier recovery, and it may have newer data. Check that $named is the one that you want."
-    done
-}
-
 # choose_archive HOST ARCHIVE sets archive to the host's last one up to the same hour, or else to its first. It fails without one.
 # Later files may not fit the snapshot, as after a change of Kubernetes' encryption key. It prefers those of the same cluster ID.
 choose_archive() {

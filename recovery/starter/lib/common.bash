@@ -18,7 +18,7 @@ overlap() {
     return 1
 }
 
-# host_files_path prints the directory in which a host keeps the files of its archive, until they are installed.
+# host_files_path prints the directory in which a host keeps uploaded files, until they are installed.
 host_files_path() { echo "/run/etcd-recovery-$run_id"; }
 
 # flush FILE... Without -d, the sync of uutils waits for all file systems, and reports no error. GNU's has that option since 8.24.

@@ -69,8 +69,8 @@ compare_with_backups() {
     search_destinations
     places+=("${destinations[@]}")
     index_archives "${places[@]}"
+    [[ $newest_archive ]] || warn "No backup was found at the job's destination, so none was compared."
     if [[ -z $named ]]; then
-        [[ $newest_archive ]] || warn "No backup was found at the job's destination, so none was compared."
         own=$(cluster_id_of "${survivor:-$newest}")
         own=${own:-$newest_cluster}
         for host in "${usable[@]}"; do ((${seen[$host,revision]:-0} <= highest)) || highest=${seen[$host,revision]}; done
@@ -82,6 +82,10 @@ compare_with_backups() {
 # if all its archives are later than ours, because a cluster goes on beside a copy for practice.
 compare_with_archive() {
     parse_archive_name "${3##*/}"
+    if [[ $named && $archive_cluster && $cluster != "$own" && ${3##*/} > ${first_archive[$own]:-$named} ]]; then
+        warn "The cluster $cluster has backups in the same place, up to ${3##*/}. It may be production, a copy, or the result of" \
+            "an earlier recovery, and it may have newer data. Check that $named is the one that you want."
+    fi
     if [[ $archive_revision && ($cluster == "$own" || -z $named) ]]; then
         ((archive_revision > highest)) && [[ $cluster == "$own" || ${first_archive[$cluster]} > ${last_archive[$own]:-} ]] || return 0
         [[ $cluster == "$own" ]] || warn "$3 has a different cluster ID. It may be the result of a later recovery, or a copy."

@@ -9,16 +9,14 @@ const storedArchives = `prepare_jobs; mkdir store
 	saved 1 a1 m1; saved 3 a1 m1`
 
 func TestRestoreShowsTheArchivesOfAnotherCluster(t *testing.T) {
-	const restore = `; warn_of_other_clusters "$(at 3 a1 m1)"`
-	expectCalls(t, generate(t, "systemd", "data-lost"), storedArchives, map[string]string{
-		"saved 4 a1 m2" + restore:                "^$",
-		"saved 0 b1 m1" + restore:                "^$", // the cluster before the last recovery
-		"saved 4 b1 m1; saved 5 b1 m2" + restore: `^WARNING: The cluster 0+b1 has .* up to etcd-20300105T\S+-m2.tar.age[^\n]*\n$`,
-		"saved 2 b1 m1" + restore:                "^WARNING: The cluster 0+b1", // the named one may be the copy's
-		"rm -r store" + restore + "; echo on":    "^Cannot list store/.*\non\n$",
-
-		`warn_of_other_clusters "$(at 2 '' m1)"`: "^WARNING: The cluster 0+a1",
-		"warn_of_other_clusters store/ours.db":   "^$",
+	const prepare = atDestination + `; has m1 stopped revision=; snapshot=file; restore() { confirm_newer_copies "$(at "$@")" 500; }`
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"saved 2 a1 m2; restore 3 a1 m1":                "^$",
+		"saved 0 b1 m1; restore 3 a1 m1":                "^$", // the cluster before the last recovery
+		"saved 4 b1 m1; saved 5 b1 m2; restore 3 a1 m1": `^WARNING: The cluster 0+b1 has .* up to etcd-20300105T\S+-m2.tar.age.*asked for older\n$`,
+		"saved 2 b1 m1; restore 3 a1 m1":                "^WARNING: The cluster 0+b1[^\n]*\n$", // the named one may be the copy's
+		"rm -r store; restore 3 a1 m1; echo on":         "none was compared.\non\n$",
+		"restore 2 '' m1":                               "^WARNING: The cluster 0+a1",
 	})
 }
 

@@ -119,6 +119,6 @@ func TestOnlyABackupWithMoreWritesNeedsAQuestion(t *testing.T) {
 		"saved 5 a1 m2 7; ask":     "^$",
 		"saved 4 a1 m2 501; ask":   "has revision 501.*" + asks,
 		"saved 5 b1 m2 7; ask":     "is a later backup.*" + asks,
-		"saved 2 b1 m2 90000; ask": "^$",
+		"saved 0 b1 m2 90000; ask": "^$",
 	})
 }

@@ -225,13 +225,6 @@ func TestACopyWithTheSameClusterIDNeitherRemovesNorStopsTheOriginalsBackups(t *t
 	g.Expect(left[7]).To(ConsistOf(runs[1].archive(), runs[5].archive(), runs[6].archive(), runs[7].archive()))
 }
 
-func TestAnArchiveDoesNotReplaceOneWithTheSameName(t *testing.T) {
-	got := bash(t, t.TempDir(), jobFunctions(t)+`
-		destination=$PWD cluster_id=`+production+` stamp=20200101T000000Z
-		name_archive; touch "$archive"; name_archive; ls "$archive" || echo free`)
-	NewWithT(t).Expect(got).To(HaveSuffix("free\n"))
-}
-
 func TestACopyRemovesNothingOfAnOriginalWhoseHistoryWasRenamed(t *testing.T) {
 	runs := dailyRuns(6)
 	renamed := ".etcd-" + production + "-" + spareMachine + "-m1.20200101T000000Z.history.old"

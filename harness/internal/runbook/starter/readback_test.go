@@ -137,7 +137,7 @@ func TestCheckOpensTheNewestStoredArchive(t *testing.T) {
 		"rm store/*m3*" + check:                       "WARNING: m3: its last archive is gone.*-m2.tar.age.*ready\n$",
 		"truncate -s 20000 store/$made" + check:       "PROBLEM: the newest archive cannot be restored.*exit status 1$",
 		"archive 3 m3 o a.db" + check:                 "PROBLEM: the newest archive .* wrong key.*exit status 1$",
-		"chosen_keys=() age_identity=absent" + check:                 "no archive was opened, because absent is missing.*ready\n$",
+		"chosen_keys=() age_identity=absent" + check:  "no archive was opened. That needs age, and absent.*ready\n$",
 		"has m1 serving cluster=b1" + check:           "PROBLEM: no archive has this cluster's ID.*exit status 1$",
 		"has m2 stopped; archive 3 m3 o a.db" + check: "It was not opened.*ready\n$",
 	})

@@ -31,18 +31,8 @@ check_host_files() {
 
 # future_path PATH prints where the content is now that the path will have after the installation. A link in the archive may be absolute.
 future_path() {
-    local rest=${1#/}/ path='' target links=0
-    while [[ $rest ]] && ((links < 40)); do
-        path+=/${rest%%/*} rest=${rest#*/}
-        case $path in
-            */ | */.) path=${path%/*} ;;
-            */..) path=${path%/*} path=${path%/*} ;;
-        esac
-        [[ -L $unpacked$path ]] || continue
-        target=$(readlink "$unpacked$path") links=$((links + 1))
-        rest=$target/$rest path=${path%/*}
-        [[ $target != /* ]] || path=''
-    done
+    local path
+    list_with_parents "$1" "$unpacked" >/dev/null
     if [[ -e $unpacked$path ]]; then echo "$unpacked$path"; else echo "$path"; fi
 }
 

@@ -99,6 +99,24 @@ find_paths_on_host() {
     esac
 }
 
+# list_with_parents FILE [ROOT] prints each directory and link on the way to a file, and sets path to where that ends.
+list_with_parents() {
+    local rest=${1#/}/ target links=0
+    path=''
+    while [[ $rest ]] && ((links < 40)); do
+        path+=/${rest%%/*} rest=${rest#*/}
+        case $path in
+            */ | */.) path=${path%/*} ;;
+            */..) path=${path%/*} path=${path%/*} ;;
+            *) echo ".$path" ;;
+        esac
+        [[ -L $2$path ]] || continue
+        target=$(readlink "$2$path") links=$((links + 1))
+        rest=$target/$rest path=${path%/*}
+        [[ $target != /* ]] || path=''
+    done
+}
+
 is_literal_path() { [[ $1 == /* && $1 != *[\$%]* ]]; }
 
 lacks_settings() { [[ $names_peer_url && ${config,,} != *initial?advertise?peer?urls* ]]; }

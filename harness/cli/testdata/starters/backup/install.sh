@@ -9,7 +9,7 @@ public_key=$(age-keygen -y ~/etcd-backup.key)
 install() {
     printf '%s\r\n' destination=/srv/store require_mount=no "public_keys=$public_key" "$2" >"$dir/backup.conf"
     run "$1" "$dir/install-backup.sh" "${@:3}" /tmp/cluster
-    at "$all" '! ls -d /run/etcd-backup-* /run/systemd/system/etcd-backup-* /srv/store/.*.test 2>/dev/null | grep .' || fail "the test has left files"
+    at "$all" '! ls -d /run/etcd-recovery-* /run/systemd/system/etcd-backup-* /srv/store/.*.test 2>/dev/null | grep .' || fail "the test has left files"
 }
 installed() { at "$all" 'cksum /opt/etcd-backup/* /etc/etcd-backup.conf /var/lib/etcd-backup.*; ls -A /srv/store 2>&1 || true'; }
 
