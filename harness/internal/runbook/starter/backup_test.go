@@ -33,6 +33,7 @@ func TestBackupScriptRecordsItsSuccessWhereDiffLooks(t *testing.T) {
 func TestImportFindsNoSecretInTheBackupJob(t *testing.T) {
 	for name, text := range map[string]string{
 		layout.StarterJobScript: backupScriptOfToday(t),
+		layout.StarterJobTimer:  sources{"backup/etcd-backup.timer": "[Timer]\nOnCalendar=00/6:00 UTC\n"}.timerOf(1, 3),
 		layout.StarterJobFacts:  backupFactsHeader + blockOf("auth='password'\nkey_file='/etc/etcd/client.key'\n"),
 	} {
 		lines := strings.Split(text, "\n")
