@@ -62,6 +62,32 @@ func TestRealHostsSurviveMistakesWithStarterRunbooks(t *testing.T) {
 	}
 }
 
+// keepPatroni returns a kept drill with three nodes of Patroni, in which restore.sh has kept all orders after a switchover.
+func keepPatroni(t *testing.T) keptDrill {
+	t.Helper()
+	t.Setenv("FIREDRILL_BASE_IMAGE", debian.BaseImage(t))
+	kept := keepDrill(t, starterDrill(t, "testdata/starters/patroni/cluster", "restore.sh", "data-lost", []string{"--keep"}))
+	const count = `. ./patroni/lib.sh; eventually shop check; shop check`
+	if output, err := kept.asOperator(count).CombinedOutput(); err != nil || string(output) != "500 paid orders\n" {
+		t.Fatalf("after the drill, the shop has %q and the error %v, want 500 paid orders", output, err)
+	}
+	return kept
+}
+
+func TestRealHostsKeepPatronisRowsWithStarterRunbooks(t *testing.T) {
+	for _, names := range [][]string{{"refusals", "rolled-back"}, {"interrupted", "newest-unreachable", "promoted-replica"}} { // each part fits a shard
+		t.Run(names[0], func(t *testing.T) {
+			needs.Declare(t, needs.Docker, needs.Slow)
+			kept := keepPatroni(t)
+			for _, name := range names {
+				if output, err := kept.asOperator("timeout 15m bash patroni/" + name + ".sh").CombinedOutput(); err != nil {
+					t.Fatalf("%s ended with %v, want success:\n%s", name, err, output)
+				}
+			}
+		})
+	}
+}
+
 // BenchmarkStarterRestore compares restore.sh on three hosts with its released version, and with the bare commands at 4 GiB.
 func BenchmarkStarterRestore(b *testing.B) {
 	needs.Declare(b, needs.Docker, needs.Slow)

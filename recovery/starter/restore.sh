@@ -4,7 +4,7 @@
 #
 # Restores etcd from a snapshot. All writes since the snapshot are lost, and old data is moved aside.
 # If one of several members still has intact data, use rebuild.sh instead.
-# If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the verification can try a write.
+# If etcd requires a password, set ETCDCTL_USER=NAME:PASSWORD, so that the script can try a write, and recover Patroni.
 # SNAPSHOT is a file, s3://BUCKET/KEY, or HOST:/PATH on one of etcd's hosts. If it is an archive of backup.sh, empty machines also
 # get their settings and certificates, from their own archives in the same directory.
 #
@@ -15,7 +15,7 @@
 #   --archive FILE      an archive for empty machines, instead of those next to SNAPSHOT. It has the forms of SNAPSHOT.
 #   --age-identity FILE the private key for an encrypted backup, instead of ~/etcd-backup.key. Repeat it for several keys.
 #   --no-backup-job     do not install the backup job on empty machines, and take no backup. Use it to practice on spare machines.
-#   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts are left out too. All must be fenced.
+#   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts without Patroni are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z
 set -euo pipefail

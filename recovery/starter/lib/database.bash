@@ -132,3 +132,71 @@ text_at() { bytes_at "$1" $(($2 < 4096 ? $2 : 4096)) | LC_ALL=C tr -cd '[:print:
 
 # bytes_at OFFSET SIZE. The od of uutils would read all that it skips.
 bytes_at() { dd if="$database" bs=1 skip="$1" count="$2" 2>/dev/null; }
+
+# print_keys FILE PREFIX [PATTERN] prints a line for each key that has the prefix: the revision of its last change and the key, in
+# hexadecimal. With a pattern, it prints the plain keys whose KeyValue matches.
+#
+# It reads every page of the bucket "key", for which bash is too slow. That bucket is ordered by revision, and marks a deletion with
+# a "t" (server/storage/mvcc/revision.go). Each value is a KeyValue, whose first field is the key (api/mvccpb/kv.proto).
+# Only the bump of a restore leaves an empty value (unsafeBumpBucketsRevision in etcdutl/snapshot/v3_snapshot.go).
+print_keys() {
+    local database=$1 numbers entries page_size root page value_at
+    find_root_page && find_bucket key || return
+    # shellcheck disable=SC2016 # the variables are perl's
+    LC_ALL=C PERL_UNICODE=0 perl -e '
+        my ($page_size, $root, $prefix, $pattern) = @ARGV;
+        my ($branch, $leaf) = (1, 2);
+        my @pages = ($root);
+        my (%is_read, %revision_of);
+        binmode STDIN;
+
+        sub read_at {
+            my ($offset, $size) = @_;
+            my $bytes;
+            $size <= -s STDIN && sysseek(STDIN, $offset, 0) && sysread(STDIN, $bytes, $size) >= 16 or exit 1;
+            return $bytes;
+        }
+
+        sub key_of {
+            my ($value, $size, $at) = (shift, 0, 1);
+            ord($value) == 0x0a or exit 1;
+            for (my $shift = 0; ; $shift += 7) {
+                my $byte = vec $value, $at++, 8;
+                $size |= ($byte & 0x7f) << $shift;
+                return substr $value, $at, $size if $byte < 0x80;
+            }
+        }
+
+        while (defined(my $offset = shift @pages)) {
+            my ($kind, $count, $overflow) = unpack "x8 S S L", read_at($offset, 16);
+            ($kind == $branch || $kind == $leaf) && !$is_read{$offset}++ or exit 1;
+            my $page = read_at($offset, ($overflow + 1) * $page_size);
+            my @children;
+            for my $entry (map { 16 * $_ } 1 .. $count) {
+                my @numbers = unpack "L4", substr $page, $entry, 16;
+                if ($kind == $branch) {
+                    push @children, $numbers[2] * $page_size;
+                    next;
+                }
+                my (undef, $at, $revision_size, $value_size) = @numbers;
+                next if $value_size == 0;
+                my $revision = substr $page, $entry + $at, $revision_size;
+                my $key = key_of(substr $page, $entry + $at + $revision_size, $value_size);
+                next if substr($key, 0, length $prefix) ne $prefix;
+                my $is_other = $pattern && substr($page, $entry + $at + $revision_size, $value_size) !~ /$pattern/s;
+                if ($is_other || substr($revision, 17) eq "t") { delete $revision_of{$key} } else { $revision_of{$key} = unpack "H16", $revision }
+            }
+            unshift @pages, @children;
+        }
+
+        while (my ($key, $revision) = each %revision_of) { print $pattern ? $key : "$revision " . unpack("H*", $key), "\n" }
+        close STDOUT or exit 1;
+    ' -- "$page_size" "$page" "$2" "${3:-}" <"$1"
+}
+
+# print_patroni_keys FILE prints the keys of Patroni's members and clusters. Deleted keys stay in the file, and count if perl fails.
+print_patroni_keys() {
+    LC_ALL=C grep -aqF '"conn_url":"postgres://' "$1" || return 0
+    { print_keys "$1" / '/members/[^/]+\x10.*"conn_url":"postgres:|/initialize\x10.*\d{18}' 2>/dev/null ||
+        LC_ALL=C grep -aoE $'/[!-~]+/members/[!-~]+\x10' "$1" || true; } | LC_ALL=C tr -d '\000-\011\013-\037' | LC_ALL=C tr -s /
+}

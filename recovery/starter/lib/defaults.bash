@@ -7,11 +7,17 @@ config_files=()   # the files from which etcd gets its settings
 warnings=()       # printed by every script
 etcd_version=3    # such as 3.6
 auth=''           # password or certificate, if etcd has authentication
+etcd_users=''     # those of the clients that you restart after a recovery
 has_backup_job='' # yes: a snapshot that your user cannot read is copied with sudo
 backups_in_s3=''  # yes: --check requires the program aws
 backups_use_age='' # yes: they come from backup.sh, so --check requires age, and looks at that job
 s3_endpoint=''
 max_backup_hours=25 # --check fails if the last backup of every host is older
+
+# Patroni. The arrays have an entry for each node. patroni_list is the command "patronictl list", as the unit's user.
+patroni_nodes=()   # their keys, such as /service/orders/members/pg-1
+ignored_patroni=() # the keys of nodes, or the prefixes of clusters, that are gone or that you recover yourself
+declare -A patroni_host=() patroni_unit=() patroni_data_dir=() patroni_list=()
 
 # These have an entry for each host. They are always declared with "declare -A".
 declare -A ssh_host=() name=() peer_url=() client_url=()

@@ -19,6 +19,8 @@ fetch_old_data() {
     download_database "$host" "$directory"
     source_title=$host:$directory
     use_snapshot "$source_title"
+    find_undeclared_patroni
+    require_no_problems
     show_data
 }
 
@@ -110,7 +112,9 @@ build_new_data() {
 stop_cluster() {
     local confirmed=$source_revision
     stop_etcd_clients
+    with_patroni block_patroni
     stop_members "${hosts[*]}" stopping clients=stopped
+    with_patroni on_nodes stop_node # while etcd runs, a primary that stops would pass its key to a replica
     [[ -z $survivor ]] || use_survivor
     ((source_revision >= confirmed)) || die "$survivor has lost data since you confirmed: it has revision $source_revision, not $confirmed"
     confirm_loss "${hosts[@]}"

@@ -112,8 +112,9 @@ how_to_abandon() {
     fi
     overlap "${where[*]}" "${unfinished_hosts[*]}" || return 0
     host=${where[0]}
+    [[ -z ${patroni_nodes[*]} || ${seen[$host,record_phase]:-} != starting ]] || return 0 # Patroni would read the old keys
     echo "To give that run up instead, delete the files .recovery and proxy from ${seen[$host,data_dir]} on ${where[*]}." \
-        "Then start $(started_service "$host") there, and etcd's clients."
+        "Then start $(started_service "$host") there, and etcd's clients.${patroni_nodes[*]:+ For Patroni, first delete /etc/systemd/system/*.d/etcd-recovery.conf.}"
 }
 
 # no_disaster TEXT exits with 77, unless that would hide unfinished work.

@@ -9,7 +9,8 @@ asked_revision='' asked_history='' # the cluster's data at the time of the quest
 # advise_rollback completes the refusal to replace a cluster that serves.
 advise_rollback() {
     [[ -z $survivor ]] || printf 'To replace the data anyway, stop etcd on every host first. '
-    echo "If keys were deleted or overwritten, find a backup from before that with 'restore.sh --list', and run: restore.sh --roll-back SNAPSHOT"
+    echo "If keys were deleted, see 'Restore only some keys' in runbooks/README.md. To discard all later writes instead," \
+        "find a backup with 'restore.sh --list', and run: restore.sh --roll-back SNAPSHOT"
 }
 
 # confirm_rollback HOST... gives up the data of the cluster. A host with other data is left to confirm_loss.

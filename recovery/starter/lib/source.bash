@@ -30,12 +30,38 @@ use_survivor() {
 # choose_hosts leaves out those that --without names, and those that are gone.
 choose_hosts() {
     local host
-    for host in "${without[@]}"; do is_among "$host" "${hosts[@]}" || die "$host is not one of ${hosts[*]}"; done
+    for host in "${without[@]}"; do is_among "$host" "${hosts[@]}" "${patroni_host[@]}" || die "$host is not one of ${hosts[*]}"; done
     leave_out "${without[@]}"
     ((${#hosts[@]})) || die "--without leaves no host"
     begin_recovery
     ((${#usable[@]})) || require_no_problems "${hosts[@]}"
     for host in "${hosts[@]}"; do [[ ${seen[$host,state]} != unreachable ]] || leave_out "$host"; done
+    find_undeclared_patroni "${survivor:-$newest}"
+    with_patroni check_patroni
+    require_no_problems
+}
+
+# with_patroni COMMAND... Only a cluster with Patroni has patroni.bash.
+with_patroni() { ((${#patroni_nodes[@]} == 0)) || "$@"; }
+
+# find_undeclared_patroni [HOST] searches the snapshot, and the data of a host, which may have nodes that were added later.
+find_undeclared_patroni() {
+    local key known keys='' undeclared=()
+    [[ -z $snapshot ]] || keys=$(print_patroni_keys "$snapshot")
+    if has_data "${1:-}"; then
+        run_on_hosts "$1" print_patroni_keys "${seen[$1,data_dir]}/member/snap/db"
+        ((${#failed_hosts[@]} == 0)) || fail_step "the search for Patroni's keys"
+        keys+=$'\n'$(<"$scratch/$1.out")
+    fi
+    while read -r key; do
+        for known in '' "${patroni_nodes[@]}"; do [[ $key != "$known" && $key != "${known%/members/*}/initialize" ]] || continue 2; done
+        for known in "${ignored_patroni[@]}"; do [[ $key/ != "${known%/}"/* ]] || continue 2; done
+        undeclared+=("${key%/initialize}")
+    done < <(LC_ALL=C sort -u <<<"$keys")
+    ((${#undeclared[@]} == 0)) || problems+=("the data has keys of a Patroni that is not declared, and old keys can make it discard committed rows: ${undeclared[*]}
+  Declare each of its hosts in cluster.yaml, as 'NAME: {etcd: false, units: [patroni]}', copy its settings to the cluster's directory, and
+  run 'firedrill runbook update'. If it is gone, or you recover it yourself as 'firedrill help patroni' describes, which you must if it
+  runs in a container, add this line to the end of your facts: ignored_patroni+=(${undeclared[*]@Q})")
 }
 
 # review_snapshot checks the hosts, and asks all questions of a restore. The snapshot is copied while the operator reads.
@@ -165,7 +191,8 @@ confirm_new_cluster() {
     done
     ((${#unknown_members[@]} == 0)) || warn "Continue only if the members at ${unknown_members[*]} are fenced, so that they cannot return."
     say "Check that these are the right machines, and that etcd has no other members."
-    has_hook stop_clients || say "First stop the clients that old data can mislead, such as Patroni, or a kube-apiserver on another host."
+    has_hook stop_clients || say "First stop the clients that old data can mislead, such as a kube-apiserver on another host."
+    [[ -z $auth || $survivor ]] || say "etcd's users, roles and passwords go back to those in $source_name. ETCDCTL_USER must be valid there."
     confirm "$1"
 
     ((${#written[@]} == 0)) || confirm "Stop the cluster that serves on ${written[*]}, and lose its writes?" stop

@@ -12,6 +12,8 @@ check() {
     show_evidence
     check_space "$largest_bytes" "${usable[@]}"
     check_requirements
+    [[ -z $restores_data ]] || find_undeclared_patroni "$newest"
+    [[ -z $restores_data ]] || with_patroni check_patroni
     check_members "${usable[@]}"
     advice=$(advise)
     [[ -z $advice ]] || problems+=("$advice")
@@ -72,6 +74,7 @@ finish() {
     local host
     unfinished="etcd is healthy."
     for host in "${verified[@]}"; do [[ -z ${seen[$host,record_clients]:-} ]] || clients=stopped; done
+    [[ $clients != stopped ]] || with_patroni recover_patroni
     if [[ $clients == stopped ]] && has_hook start_clients; then
         run_hook start_clients
         clients=started
@@ -79,6 +82,8 @@ finish() {
     step "${verified[*]}" finish_host
     for host in "${verified[@]}"; do unset 'claimed[$host]'; done
     unfinished=''
-    [[ $clients != stopped ]] || echo "Now start or restart etcd's clients."
+    [[ $clients != stopped ]] || echo "Now start or restart etcd's clients${patroni_nodes[*]:+, except Patroni}."
+    [[ $auth != password || -z $restarts_etcd ]] ||
+        echo "A request with an old token can hang. Restart each client that logs in with a password${etcd_users:+, such as those of $etcd_users}."
     take_backup
 }

@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -72,9 +73,9 @@ func (s *site) facts() []fact {
 
 // block returns the generated part of facts.bash.
 func (s *site) block() string {
-	lines := slices.Concat(s.declareCluster(), s.declareBackups())
+	lines := slices.Concat(s.declareCluster(), s.declareBackups(), s.declarePatroni())
 	for _, f := range s.facts() {
-		if f.applies && s.anyMember(func(m member) bool { return f.of(m) != "" }) {
+		if f.applies && slices.ContainsFunc(s.hostsWith(f), func(m member) bool { return f.of(m) != "" }) {
 			lines = append(lines, s.declare(f))
 		}
 	}
@@ -111,7 +112,20 @@ func (s *site) declareCluster() []string {
 	case auth.ByCertificate:
 		return append(lines, "auth='certificate'")
 	}
+	if users := s.clientUsers(); len(users) > 0 {
+		lines = append(lines, "etcd_users="+words.SingleQuote(words.And(users)))
+	}
 	return append(lines, "auth='password'")
+}
+
+// clientUsers returns etcd's users, except root and those of Patroni, which the scripts restart.
+func (s *site) clientUsers() []string {
+	users := maps.Clone(s.cluster.Auth.Passwords)
+	delete(users, "root")
+	for _, node := range s.patroniNodes() {
+		delete(users, node.EtcdUser)
+	}
+	return slices.Sorted(maps.Keys(users))
 }
 
 func (s *site) declareBackups() (lines []string) {
@@ -134,15 +148,23 @@ func (s *site) declareBackups() (lines []string) {
 // identity lists the facts that are always arrays, because a script may add a host with other values.
 var identity = []string{"ssh_host", "name", "peer_url", "client_url"}
 
+// hostsWith returns the hosts for which a fact has a value. Of Patroni's own hosts, a script knows only how to log in.
+func (s *site) hostsWith(f fact) []member {
+	if slices.Contains([]string{"ssh_host", "ssh_options", "search_path"}, f.name) {
+		return slices.Concat(s.members, s.patroniHosts())
+	}
+	return s.members
+}
+
 // declare returns the assignment of a fact: a plain variable if all hosts have the same value, or else an associative array.
 func (s *site) declare(f fact) string {
 	first := f.of(s.members[0])
-	differs := s.anyMember(func(m member) bool { return f.of(m) != first })
+	differs := slices.ContainsFunc(s.hostsWith(f), func(m member) bool { return f.of(m) != first })
 	if !differs && !slices.Contains(identity, f.name) {
 		return f.name + "=" + words.SingleQuote(first) // ShellCheck mistakes a bare word such as admin for a command
 	}
 	var entries []string
-	for _, m := range s.members {
+	for _, m := range s.hostsWith(f) {
 		key := words.ScriptWord(m.Hostname)
 		if strings.Contains(key, ".") { // the dry run's parser reads a bare key as arithmetic
 			key = words.SingleQuote(m.Hostname)

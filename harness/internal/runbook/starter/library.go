@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -28,6 +29,16 @@ func readSources(templates fs.FS) (sources, error) {
 		all[strings.TrimPrefix(name, dir+"/")] = string(content)
 		return err
 	})
+	return all, err
+}
+
+// readSourcesFor returns the files that a cluster needs.
+func readSourcesFor(templates fs.FS, c *layout.Cluster) (sources, error) {
+	all, err := readSources(templates)
+	if len(c.Patronis()) == 0 {
+		delete(all, libraryDir+"/"+patroniFile)
+		all[loaderFile] = strings.Replace(all[loaderFile], `source "$library/`+patroniFile+"\"\n", "", 1)
+	}
 	return all, err
 }
 

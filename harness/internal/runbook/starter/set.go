@@ -21,7 +21,7 @@ type Set struct {
 
 // NewSet returns the starter runbooks of a cluster. The set is empty if no script supports it.
 func NewSet(templates fs.FS, c *layout.Cluster) (*Set, error) {
-	all, err := readSources(templates)
+	all, err := readSourcesFor(templates, c)
 	if err != nil {
 		return nil, err
 	}

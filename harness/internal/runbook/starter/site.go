@@ -29,6 +29,7 @@ type site struct {
 	KnowsOwner      bool // etcd's user is known; otherwise new data gets the owner of the data directory
 	NeedsPath       bool // sudo's PATH may lack crictl or docker
 	NeedsPassword   bool
+	RecoversPatroni bool
 
 	Warnings []string
 
@@ -51,7 +52,7 @@ type setup struct {
 func newSite(c *layout.Cluster, file string) (*site, error) {
 	s := &site{file: file, cluster: c}
 	for _, m := range c.Members {
-		s.members = append(s.members, member{Member: m, sshHost: cmp.Or(m.SSHHost, m.Hostname)})
+		s.members = append(s.members, newMember(m))
 	}
 	s.Restores = file == restoreFile
 	s.Rebuilds = file == rebuildFile
@@ -66,7 +67,8 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	s.NamesPeerURL = !s.anyMember(func(m member) bool { return !m.namesPeerURL() })
 	s.LastSettingWins = s.HasUnit && !s.InDocker && !s.anyMember(member.hasStartScript)
 	s.HasPeerTLS = !s.anyMember(func(m member) bool { return m.TLS.PeerCert == "" })
-	s.NeedsPassword = !s.NewCluster && c.Auth != nil && !c.Auth.ByCertificate
+	s.RecoversPatroni = s.NewCluster && len(c.Patronis()) > 0
+	s.NeedsPassword = (!s.NewCluster || s.RecoversPatroni) && c.Auth != nil && !c.Auth.ByCertificate
 
 	if err := s.checkCluster(); err != nil {
 		return nil, err
@@ -85,6 +87,10 @@ func newSite(c *layout.Cluster, file string) (*site, error) {
 	}
 	s.findWarnings()
 	return s, nil
+}
+
+func newMember(m layout.Member) member {
+	return member{Member: m, sshHost: cmp.Or(m.SSHHost, m.Hostname)}
 }
 
 func (s *site) anyMember(is func(member) bool) bool { return slices.ContainsFunc(s.members, is) }

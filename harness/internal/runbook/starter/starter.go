@@ -28,6 +28,7 @@ type Runbook struct {
 
 	ClusterReplacement harness.Replacement // the choice in cluster.yaml; "": the default
 	RejoinsAtBoot      bool                // a member without data would join the others under its old ID
+	NeedsEveryMember   bool                // members run Patroni, so the script leaves none out by itself
 }
 
 const (
@@ -79,6 +80,10 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 	if s.Rebuilds {
 		r.Input = append(r.Input, "fenced") // asked only if a host stays away
 	}
+	r.NeedsEveryMember = s.RecoversPatroni && slices.ContainsFunc(c.Members, runsPatroni)
+	if r.NeedsEveryMember {
+		r.Input = append(r.Input, "fenced") // asked only if a machine was replaced, and so has no rows
+	}
 	r.ClusterReplacement = c.ChosenReplacement()
 	r.RejoinsAtBoot = len(c.Members) > 1 && slices.ContainsFunc(c.Members, func(m layout.Member) bool {
 		return etcdconfig.Of(m.Flags).Get("initial-cluster-state") == "existing"
@@ -95,7 +100,7 @@ func Generate(templates fs.FS, c *layout.Cluster, disaster string) (Runbook, err
 		r.Env = []string{"ETCDCTL_USER=" + user + ":" + password}
 	}
 
-	all, err := readSources(templates)
+	all, err := readSourcesFor(templates, c)
 	if err != nil {
 		return Runbook{}, err
 	}

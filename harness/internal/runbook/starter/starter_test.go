@@ -118,7 +118,7 @@ func TestFactsPassShellCheck(t *testing.T) {
 	if _, err := exec.LookPath("shellcheck"); err != nil {
 		t.Skip("shellcheck is missing: install that package")
 	}
-	for _, sample := range []string{"auth", "backup-job", "compose-hosts", "compose-patroni", "config-file", "kubeadm-tls", "testdata/own-disks", "tls"} {
+	for _, sample := range []string{"auth", "backup-job", "compose-hosts", "compose-patroni", "config-file", "kubeadm-tls", "patroni", "testdata/own-disks", "tls"} {
 		all, err := filesFor(drill.Options{Cluster: samples + sample})
 		if err != nil {
 			t.Fatal(err)
@@ -288,8 +288,6 @@ func TestRisksGetWarnings(t *testing.T) {
 	for dir, want := range map[string]string{
 		"kubeadm":                           "with ctr",
 		cluster(t, nil):                     "version is not known",
-		samples + "patroni":                 "do not stop Patroni",
-		samples + "compose-patroni":         "do not stop Patroni",
 		samples + "auth":                    "also stops exporter.service",
 		samples + "testdata/kubeadm-rolled": "assumes that this member has left",
 		cluster(t, wipes):                   "/opt/prepare contains `rm -rf`",

@@ -22,12 +22,15 @@ func (s *site) chooseTools() error {
 	if s.NewCluster {
 		s.Tool = cmp.Or(s.SnapshotTool, candidates[0])
 	}
+	if host := s.hostWithout(etcdctl); host != "" && s.RecoversPatroni && !s.InPod {
+		return errMissingTool(host, etcdctl)
+	}
 	host := s.hostWithout(s.Tool)
 	if host == "" {
 		return nil
 	}
 	if !s.InPod {
-		return fmt.Errorf("%s has no %s: install it from etcd's release, and add its path to system.tools in cluster.yaml", host, s.Tool)
+		return errMissingTool(host, s.Tool)
 	}
 
 	s.SearchesImages = true
@@ -36,6 +39,10 @@ func (s *site) chooseTools() error {
 		s.Tool = s.SnapshotTool
 	}
 	return nil
+}
+
+func errMissingTool(host, tool string) error {
+	return fmt.Errorf("%s has no %s: install it from etcd's release, and add its path to system.tools in cluster.yaml", host, tool)
 }
 
 // snapshotTools returns the programs that can read and restore a snapshot, the preferred one first.

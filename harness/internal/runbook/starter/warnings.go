@@ -27,10 +27,6 @@ func (s *site) findWarnings() {
 		s.warn("The script needs etcd and its tools in version 3.4.27 or a later 3.4, or 3.5.10 to 3.7, but the nodes' version is not known. " +
 			"Debian 12 packages 3.4.23. Set etcd-version in cluster.yaml, and run `firedrill runbook update`.")
 	}
-	if s.NewCluster && slices.ContainsFunc(s.cluster.Hosts(), runsPatroni) {
-		s.warn("restore.sh and rebuild.sh do not stop Patroni by themselves. Older data can name a former primary as the leader, and a failover can then lose " +
-			"transactions. Stop Patroni on the replicas first, and start it again when the primary holds the leader key.")
-	}
 	if s.NewCluster && s.anyMember(member.servesV2) {
 		s.warn("etcd has enable-v2 set, but restore.sh and rebuild.sh lose all v2 keys, because they restore only v3 data. " +
 			"A drill does not check v2 keys. Move their clients to the v3 API, or export the keys regularly from /v2/keys, " +
@@ -94,20 +90,6 @@ func (s *site) warnOfMissingCrictl() {
 		s.warn("crictl is missing on %s, so the scripts stop containers there by signalling their processes. A drill does not test that, "+
 			"because its hosts have crictl. To run what a drill tests, install cri-tools. "+afterRemedy, words.And(hosts), "missing")
 	}
-}
-
-func runsPatroni(m layout.Member) bool {
-	var names []string
-	for _, f := range m.Files {
-		names = append(names, f.Path)
-	}
-	for _, service := range m.Services {
-		names = append(names, service.Unit)
-	}
-	if m.Container != nil {
-		names = slices.Concat(names, m.Container.Siblings, m.Container.Images)
-	}
-	return strings.Contains(strings.Join(names, " "), "patroni")
 }
 
 var (

@@ -33,6 +33,9 @@ func (g Generator) chooseDrills(draft planfile.Draft, runbook *planfile.Runbook)
 			if kind == harness.ReplacementBooted && runbook.Disaster == "quorum-lost" && runbook.RejoinsAtBoot {
 				const reason = "with initial-cluster-state=existing, an empty member rejoins a survivor before a runbook can act"
 				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
+			} else if kind == harness.ReplacementNone && runbook.NeedsEveryMember {
+				const reason = "a lost member runs Patroni, so the runbook stops until --without names it"
+				runbook.Refused = append(runbook.Refused, planfile.Refusal{Replacement: kind, Reason: reason})
 			} else {
 				runbook.Replacements = append(runbook.Replacements, kind)
 			}

@@ -1,0 +1,140 @@
+package starter_test
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"go.etcd.io/etcd/server/v3/lease"
+
+	"github.com/etcd-firedrill/firedrill/harness/drill"
+)
+
+// withPatroni returns a cluster with three nodes of Patroni, of which one is a member of etcd.
+func withPatroni(t *testing.T, settings string) string {
+	t.Helper()
+	all := files{"cluster.yaml": settings + "hosts: {c: {units: [patroni]}, p: {etcd: false, units: [patroni]}, q: {etcd: false, units: [patroni]}}"}
+	for _, host := range []string{"c", "p", "q"} {
+		all[host+"/etc/patroni/config.yml"] = "{namespace: db, scope: shop, name: " + host +
+			", etcd3: {host: a, username: patroni, password: made-up-4}, postgresql: {data_dir: /srv/pg}}"
+	}
+	return cluster(t, all)
+}
+
+func TestOnlyAClusterWithPatroniGetsItsLibrary(t *testing.T) {
+	for dir, want := range map[string]bool{withPatroni(t, ""): true, cluster(t, nil): false, samples + "compose-patroni": false} {
+		all, err := filesFor(drill.Options{Cluster: dir})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, hasFile := all["lib/patroni.bash"]
+		loads := strings.Contains(all["lib/load.bash"], "patroni.bash")
+		contains := strings.Contains(generate(t, dir, "data-lost").Script, "\nrecover_patroni()")
+		if hasFile != want || loads != want || contains != want {
+			t.Errorf("%s: the file exists: %t, is loaded: %t, is in a self-contained script: %t, want %t", dir, hasFile, loads, contains, want)
+		}
+	}
+}
+
+// reports describes what Patroni's nodes write into etcd. `is NODE TIMELINE POSITION [HISTORY [TAGS]]` adds a replica.
+const reports = `
+	exec 3</dev/null; verified=(a) timeout=0; : >keys
+	writes() { printf '/db/shop/members/%s\n{"conn_url":"postgres://",%s}\n' "$@" >>keys; }
+	is() {
+		writes "$1" '"state":"running","role":"replica","version":"3.0.2",'"${5:+\"tags\":{$5\},}"'"xlog_location":'"$3"',"timeline":'"$2"
+		seen[$1,patroni.service/history]=${4:-}
+	}
+	run_on_hosts() { cp keys a.out; }
+	on_nodes() { :; }
+	change_keys() { echo "$*"; : >keys; writes "$3" '"state":"running","role":"primary"'; }
+	promote() { nodes=("${patroni_nodes[@]}"); promote_newest /db/shop; }`
+
+func TestOnlyANodeWithAllRowsIsPromoted(t *testing.T) {
+	const nobody = `^[^/]*/db/shop is known to have all rows[^/]*no node was promoted\nexit status 1$`
+	promotes := func(name string) string { return "put /db/shop/leader " + name + "\n" + name + " is the primary" }
+	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), reports, map[string]string{
+		"is c 1 90; is p 1 100; is q 1 99; promote":                                  promotes("p"),
+		"is c 1 256; is p 2 300 1=0/100,; is q 3 4294967400 1=0/100,2=1/0,; promote": promotes("q"),
+		`is c 1 9 '' '"nofailover":true'; is p 1 9; is q 1 8; promote`:               promotes("p"),
+		`is c 1 9 '' '"failover_priority":0'; is p 1 9; is q 1 8; promote`:           promotes("p"),
+
+		"is c 1 9; is p 1 9; promote":                                                      nobody,
+		`is c 1 9; is p 1 9; writes q '"state":"start failed"'; promote`:                   nobody,
+		"is c 1 9; is p 1 9; is q 1 0; promote":                                            nobody,
+		"is c 1 9; is p 1 9; is q 1 9; is stranger 1 5; promote":                           nobody,
+		`is c 1 9 '' '"nofailover":true'; is p 1 8; is q 1 8; promote`:                     nobody,
+		"is c 1 500; is p 2 300 1=0/100,; is q 1 9; promote":                               nobody,
+		"is c 1 257; is p 2 9000 1=0/100,; is q 1 9; promote":                              nobody, // p has overtaken c, but lacks its last byte
+		"is c 2 300 1=0/100,; is p 2 400 1=0/90,; is q 1 9; promote":                       nobody,
+		"is c 1 9; is p 2 300; is q 1 9; promote":                                          nobody, // the history is unreadable
+		"is c 1 9; is p 1 9; is q 1 9; sed -i '$s/replica/master/' keys; promote":          nobody, // q still accepts writes
+		"is c 1 9; is p 1 9; exec 3<<<q; promote":                                          nobody,
+		"is c 1 500; is p 2 300 1=0/100,; is q 1 9; exec 3<<<c; promote":                   promotes("c"),
+		`is c 1 8; is p 1 9; writes q '"state":"stopped","role":"uninitialized"'; promote`: "asked for fenced\n" + promotes("p"),
+	})
+}
+
+func TestAHostOfPatroniIsLeftOutOnlyByName(t *testing.T) {
+	const prepare = `connect() { if [[ $1 == "$down" ]]; then seen[$1,ssh_error]=refused; else login[$1,works]=yes; fi; }
+		begin_recovery() { has a stopped; has b stopped; if [[ $down == c ]]; then seen[c,state]=unreachable; else has c stopped; fi; }
+		on_nodes() { echo "$1 on ${node_hosts[*]}"; }`
+	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
+		"down=; choose_hosts":                        "^inspect_node on c p q\n",
+		"down=q; choose_hosts":                       "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
+		"down=c; choose_hosts":                       "^PROBLEM: c runs Patroni.*exit status 1$",
+		"down=q without=(q); choose_hosts":           "^asked for fenced\ninspect_node on c p\n",
+		"down= auth=password; choose_hosts":          "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
+		"down=; seen[p,is_paused]=yes; choose_hosts": "asked for resume",
+		"down= without=(other); choose_hosts":        "other is not one of",
+	})
+}
+
+func TestKeysOfAnUndeclaredPatroniStopARecovery(t *testing.T) {
+	dir := t.TempDir()
+	s := newStore(t)
+	join := func(name string) {
+		s.Put([]byte("/db/shop/members/"+name), []byte(`{"conn_url":"postgres://`+name+`:5432/postgres"}`), lease.NoLease)
+	}
+	s.put("/app/members/x", "/app/initialize")
+	s.Put([]byte("/registry/pods/db-0"), []byte(`{"conn_url":"postgres://db-0"}`), lease.NoLease)
+	s.save(filepath.Join(dir, "none"), 0)
+	s.Put([]byte("/db/shop/initialize"), []byte("7301234567890123456"), lease.NoLease)
+	join("p")
+	join("old")
+	s.save(filepath.Join(dir, "with-old"), 0)
+	s.DeleteRange([]byte("/db/shop/members/old"), nil)
+	s.save(filepath.Join(dir, "current"), 0)
+	s.DeleteRange([]byte("/db/"), []byte("/db0"))
+	s.save(filepath.Join(dir, "deleted"), 0)
+
+	const accepted = "^$"
+	prepare := "search() { snapshot=" + dir + "/$1; find_undeclared_patroni; require_no_problems; }"
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"search none":    accepted,
+		"search deleted": accepted,
+		"search current": `rows: /db/shop /db/shop/members/p\n.*units: \[patroni\].*ignored_patroni\+=\('/db/shop' .*nothing was changed\nexit status 1$`,
+		"ignored_patroni=(/db/shop); search current": accepted,
+		"ignored_patroni=(/db/sho); search current":  "not declared",
+		"perl() { return 127; }; search none":        "rows: /app/members/x\n",
+		"perl() { return 127; }; search deleted":     "rows: .*/db/shop/members/old",
+	})
+	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
+		"search current":  accepted,
+		"search with-old": "rows: /db/shop/members/old\n",
+		"ignored_patroni=(/db/shop/members/old); search with-old": accepted,
+	})
+}
+
+func TestARestoreWithPasswordsNamesItsEffectsOnClients(t *testing.T) {
+	r := generate(t, withPatroni(t, "auth: password\npasswords: {root: made-up-3, patroni: made-up-4, mail: made-up-5}\n"), "data-lost")
+	if !slices.Contains(r.Env, "ETCDCTL_USER=root:made-up-3") || strings.Contains(r.Script, "made-up") {
+		t.Errorf("got the variables %q, want root's login there, and no password in the script", r.Env)
+	}
+	const prepare = `source_name=snap unknown_members=(); has a stopped; verified=(a) clients=stopped; step() { :; }; recover_patroni() { :; }`
+	expectCalls(t, r, prepare, map[string]string{
+		"confirm_new_cluster Restore? a":             "users, roles and passwords go back to those in snap.*asked for yes",
+		"survivor=a; confirm_new_cluster Rebuild? a": "^[^\n]*\n[^\n]*another host.\nasked for yes",
+		"finish": "Restart each client that logs in with a password, such as those of mail.\n",
+	})
+}
