@@ -11,5 +11,5 @@ mapfile -t files < <(find recovery/starter -name '*.sh' -o -name '*.bash' | sort
 
 {
     bash -c 'source recovery/starter/lib/defaults.bash && printf "export %s=\n" "${host_facts[@]}"' # their names are computed
-    grep -hv '^# shellcheck disable=SC2034,SC2154' recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh}
+    cat recovery/starter/{lib/*.bash,lib/host/*.bash,*.sh}
 } | "$@" --shell=bash --include=SC2034,SC2154 -

@@ -1,5 +1,4 @@
 # Collects what an empty machine needs besides programs and data.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 pack_files() {
     local file bytes

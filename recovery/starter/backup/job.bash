@@ -1,5 +1,4 @@
 # The settings of the backup job, and its snapshot.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # This file exists only if the last run has succeeded, and has its time. Unlike the state of the service, it outlasts a reboot.
 success_file=/var/lib/etcd-backup.succeeded

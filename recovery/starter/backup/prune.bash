@@ -3,7 +3,6 @@
 #
 # The history file has the highest revision, and then the names of the recent archives, the last one first. So it knows their order
 # even if the clock was wrong. Each machine has its own at the destination, because a copy can also have the same cluster ID.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # prune NAME follows the backup with that name. An archive goes only if it is old both by its name and by the history.
 prune() {

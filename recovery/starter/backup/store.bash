@@ -1,5 +1,4 @@
 # Reads and writes the files at the destination.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 partial_file='' test_archive=''
 

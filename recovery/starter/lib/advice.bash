@@ -1,5 +1,4 @@
 # Says what to do about the state of the cluster.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # advise prints nothing if the cluster is healthy.
 advise() {

@@ -1,5 +1,4 @@
 # Puts settings and certificates from the archives of backup.sh onto empty machines. Each host has its own archives.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 chosen_archive=''        # the value of --archive
 declare -A archive_of=() # the archive whose files were fetched, by host

@@ -1,5 +1,4 @@
 # What --check says about the job of backup.sh, and the backup with which a recovery ends. No recovery depends on either.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_backup_job() {
     [[ $backups_use_age ]] || return 0

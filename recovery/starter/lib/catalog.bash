@@ -1,5 +1,4 @@
 # Finds the archives of backup.sh, by their names.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A names_in=() # the files of each directory that was searched. A directory ends with a slash.
 destinations=()        # the ways to reach the job's destination

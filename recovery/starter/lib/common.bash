@@ -1,5 +1,4 @@
 # Small functions for both the operator's machine and the hosts.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 die() {
     echo "error: $*" >&2

@@ -2,7 +2,6 @@
 #
 # A member applies no writes while it hashes (hashByRev in server/storage/mvcc/kvstore.go). So that happens only after a question,
 # and on one member at a time.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 announce_comparison() { say "The members' data will be compared. That pauses writes on one member at a time, for about a second per GiB."; }
 

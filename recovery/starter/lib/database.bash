@@ -3,7 +3,6 @@
 # "snapshot status" reads every key, which takes over a minute at 4 GiB, and it does not show the members. These functions read a
 # few pages. They do not validate the others: "snapshot restore" does that, before any data is replaced.
 # The file's format is that of bbolt (internal/common/page.go and meta.go), and its buckets are in etcd's server/storage/schema.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # read_database FILE sets db_revision and db_key_revision, which is that of the last key, and calls parse_members.
 read_database() {

@@ -1,5 +1,4 @@
 # Every setting of facts.bash, with its default.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # The cluster.
 hosts=()

@@ -1,5 +1,4 @@
 # The inspection. It runs for --check, before the questions, after the last answer, and for the verification.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 problems=()
 left_out=() # hosts that the cluster will not have. They are inspected too, because their etcd must not run.

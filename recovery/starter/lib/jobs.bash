@@ -1,5 +1,4 @@
 # Runs work in the background, and waits for it with a time limit and with progress messages.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A job_pid=() job_status=()
 

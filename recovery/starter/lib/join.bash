@@ -1,5 +1,4 @@
 # The steps with which replace-member.sh changes the members.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 stop_targets() {
     local host rest=()

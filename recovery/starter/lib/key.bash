@@ -1,5 +1,4 @@
 # The private keys of the backups. After a change of the key, the older backups need the old one.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 age_identity=~/etcd-backup.key # or the chosen ones, for messages
 chosen_keys=() key_options=() piped_keys='' has_found_keys=''

@@ -1,7 +1,6 @@
 # restore.sh --list, which shows how the keys have changed from one backup to the next.
 #
 # It reads the backups themselves, on this machine. So it works with any snapshot, and the storage needs no index of the keys.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # list_backups [DIRECTORY | FILE...] is the whole script with --list.
 list_backups() {

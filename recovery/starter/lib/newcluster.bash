@@ -1,5 +1,4 @@
 # The steps with which restore.sh and rebuild.sh start a new cluster from one database.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 has_upload_begun=''
 restored_revision='' # that of the new data, once it is built

@@ -1,5 +1,4 @@
 # Asks before a script passes over a newer copy of the data. The data that it replaces has its own question, with the word discard.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # confirm_newer_copies NAME REVISION. These describe the data that the cluster will have.
 confirm_newer_copies() {

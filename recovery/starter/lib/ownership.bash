@@ -1,5 +1,4 @@
 # One run owns the hosts. host/record.bash describes the record that each of them has.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A claimed=()
 has_yielded=''

@@ -3,7 +3,6 @@
 # Old data can name a former primary as the leader. That node promotes itself without comparing positions, and pg_rewind then cuts the
 # newer copies (process_healthy_cluster in Patroni's ha.py). An election is no safer, because it ignores silent nodes
 # (_is_healthiest_node). So the leader key names no node until all have reported how far they are.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A reported=() timeline=() position=() # by node
 

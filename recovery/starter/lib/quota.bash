@@ -1,5 +1,4 @@
 # The steps of free-quota.sh. A member without a quota reports none.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # is_full HOST. etcd raises the alarm only at the first write that does not fit.
 is_full() {

@@ -1,5 +1,4 @@
 # Calls the functions of host/ on the hosts, by ssh.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A seen=()        # what the hosts have reported, by HOST,KEY
 declare -A login=()       # how a host is reached, by HOST,KEY

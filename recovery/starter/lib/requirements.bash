@@ -1,5 +1,4 @@
 # What a script needs before it changes anything, and how it lists the problems.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # check_space BYTES HOST... requires room for another database, and for its log and its snapshot if the script makes those.
 check_space() {

@@ -1,6 +1,5 @@
 # How restore.sh and rebuild.sh finish a run that was interrupted after its swap had begun. Starting over instead could lose the
 # writes that the new cluster has accepted. The records only say what was intended: the data on the hosts decides.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # finish_earlier_run QUESTION exits if it has finished a run with the same source, and returns if there is none to finish.
 finish_earlier_run() {

@@ -2,7 +2,6 @@
 #
 # The cluster serves until its new data is built, so the question also covers the writes that follow it. The question is the same if
 # etcd is stopped, as it may be after an interruption.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 asked_revision='' asked_history='' # the cluster's data at the time of the question
 

@@ -1,5 +1,4 @@
 # The beginning and the end of a run: its options, its questions and its messages.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # A script sets these.
 options=()       # those that it accepts besides --check

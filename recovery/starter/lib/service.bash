@@ -1,5 +1,4 @@
 # Stops etcd and its clients, and waits for etcd to serve.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 clients='' # stopped or started, by the hooks or by the operator
 

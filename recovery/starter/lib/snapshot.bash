@@ -1,5 +1,4 @@
 # Gets a snapshot onto this machine.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 snapshot=''       # its path
 snapshot_time=''  # when the backup was modified, in UTC

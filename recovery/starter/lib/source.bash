@@ -1,6 +1,5 @@
 # What restore.sh and rebuild.sh decide before they replace data: which hosts take part, and what would be lost.
 # The source is the snapshot or the survivor's database.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 survivor=''
 declare -A is_given_up=() # the hosts of a serving cluster that the operator has agreed to stop

@@ -1,5 +1,4 @@
 # What backup.sh and restore.sh both know about the place of the backups.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # names_in_s3 reduces the output of "aws s3 ls" to the names of the objects.
 names_in_s3() { sed -E 's/^([^ ]+ +){3}//'; }

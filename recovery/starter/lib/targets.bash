@@ -2,7 +2,6 @@
 #
 # Older releases add no member while another is down (mayAddMember in server/etcdserver/server.go). So all lost members are removed
 # before the first one is replaced.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 moved=()    # the targets that have a new address
 replaced=() # the peer URLs of the members that they replace

@@ -1,5 +1,4 @@
 # The verification that every recovery ends with, and --check, which is its read-only part.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # check is the whole script with --check. Only problems and warnings go to standard error, so that cron can discard the rest.
 check() {

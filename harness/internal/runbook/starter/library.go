@@ -45,12 +45,15 @@ func readSourcesFor(templates fs.FS, c *layout.Cluster) (sources, error) {
 // stamped returns a file as users get it.
 func (s sources) stamped(name string) string { return withStamp(name, s[name]) }
 
+// sharedVariables begins each file of the library, for users who run ShellCheck on their repository.
+const sharedVariables = "# shellcheck disable=SC2034,SC2154 # the files of the library share their variables\n"
+
 // library returns the files of the library as users get them.
 func (s sources) library() map[string]string {
 	files := map[string]string{}
 	for name := range s {
 		if isWithin(name, libraryDir) {
-			files[name] = s.stamped(name)
+			files[name] = withStamp(name, sharedVariables+s[name])
 		}
 	}
 	return files

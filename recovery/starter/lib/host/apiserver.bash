@@ -1,5 +1,4 @@
 # The API server on a host of etcd. It caches etcd's data, so a restore stops it, and the rest of the control plane.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 unit_dirs=(/{etc,lib,usr/lib}/systemd/system)
 

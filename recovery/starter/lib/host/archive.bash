@@ -1,7 +1,6 @@
 # Installs the settings and the certificates that backup.sh has saved.
 #
 # The file .installed in the data directory lists the files that an unfinished run has added to the machine.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # install_host_files SCHEDULED_HOSTS [HOST ARCHIVE]... follows check_host_files and block_start.
 # It stops the supervisor, which must not read half of the files.

@@ -1,5 +1,4 @@
 # Examines, tests and installs the job of backup.sh.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 report_backup_job() {
     local backup_job=failed success=/var/lib/etcd-backup.succeeded last=/var/lib/etcd-backup.last backup_minutes

@@ -1,5 +1,4 @@
 # Checks the certificates and keys that the facts name, and those with which etcd would start now.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_certificates() {
     local files file needed=()

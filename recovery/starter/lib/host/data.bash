@@ -2,7 +2,6 @@
 #
 # New and old data stay inside the data directory, because that may be a mount point, a symbolic link or a volume. etcd only logs
 # a warning about them (identifyDataDirOrDie in server/etcdmain/etcd.go).
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 prepare_directory() {
     [[ -z $volume || -z $restarts_etcd ]] || prepare_volume

@@ -1,5 +1,4 @@
 # etcd in a Docker container, which a unit, Compose or a plain command starts.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_docker() {
     local error

@@ -1,5 +1,4 @@
 # Recognizes a machine that lacks etcd's files, and checks what it needs besides those in its archive.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # is_empty follows read_record and read_settings. It sets lacks.
 is_empty() { lacks_files && ! may_run_member; }

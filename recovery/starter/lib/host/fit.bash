@@ -1,5 +1,4 @@
 # Checks the files of an archive against the machine and the other hosts, before any of them is installed.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # A doubt needs the operator's answer. It may be wrong, or the operator may have to repair the installed files.
 doubt() { echo "doubt $*"; }

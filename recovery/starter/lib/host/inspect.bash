@@ -1,5 +1,4 @@
 # The inspection of a host. Nothing here changes it.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # inspect_host [TARGET...]. A host that will join the cluster may have a new address, so its own settings count.
 inspect_host() {

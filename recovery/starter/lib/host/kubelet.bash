@@ -1,5 +1,4 @@
 # etcd or the control plane as static Pods.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 check_kubelet() {
     if ! systemctl cat kubelet &>/dev/null; then

@@ -1,6 +1,5 @@
 # The entry point on a host. The files of this directory run there as root, with bash 4.2 or later, and may use GNU's programs.
 # A function reports to the operator's machine with lines of the form "KEY VALUE" on standard output.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # report VARIABLE...
 report() {

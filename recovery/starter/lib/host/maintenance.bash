@@ -1,5 +1,4 @@
 # Requests to the etcd on this host that hash, compact or defragment its data.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # hash_data REVISION. After a restore, the newest revision is compacted until the next write. etcd then hashes it only under the
 # number 0.

@@ -1,5 +1,4 @@
 # Prepares this host to join a cluster, and changes the members of the cluster that serves here.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 adopt_settings() {
     local configured_name url

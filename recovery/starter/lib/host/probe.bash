@@ -2,7 +2,6 @@
 #
 # bbolt holds flock(2) on an open database (bolt_unix.go). The peer port answers /members without quorum, even while the client
 # port waits for it (server/etcdserver/api/etcdhttp/peer.go, and serve in server/embed/serve.go).
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # probe [SECONDS] reports the state of etcd, after it has waited that long for etcd to serve.
 probe() {

@@ -14,7 +14,6 @@
 #
 # No lock is held while a command runs, because a sleeping laptop would hold it for ever. Each process of a run has the run's ID in
 # its environment, and reads the record before it does anything. A takeover changes the record, and then kills those processes.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 declare -A record=()
 

@@ -2,7 +2,6 @@
 #
 # etcd exits at once if its data directory has a plain file named "proxy" (identifyDataDirOrDie and, before 3.6, startProxy in
 # server/etcdmain/etcd.go). Unlike a masked unit, that holds against every supervisor, configuration management and a reboot.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 is_start_blocked() { [[ -f $data_dir/proxy ]]; }
 

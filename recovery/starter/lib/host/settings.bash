@@ -2,7 +2,6 @@
 #
 # A value that cannot be read for certain is empty, and is not compared. etcd ignores flags and variables if it has a configuration
 # file, and refuses a setting that is both a flag and a variable (server/etcdmain/config.go, pkg/flags/flag.go).
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 # read_settings sets settings_files, config to their text, and unit_groups.
 read_settings() {

@@ -1,5 +1,4 @@
 # Finds and calls etcdctl and etcdutl.
-# shellcheck disable=SC2034,SC2154 # the files of the library share their variables
 
 tools_dir=/var/lib/etcd-tools # for copies from etcd's image
 
