@@ -164,12 +164,13 @@ on_nodes() {
 }
 
 call_nodes() {
-    local node program
+    local node program unit directory list own_timeline block
     program=$(declare -f die flush block_node "$2")
     for node in "${nodes[@]}"; do
         [[ ${patroni_host[$node]} == "$1" ]] || continue
-        program+=$'\n'$(printf '%s=%q ' unit "${patroni_unit[$node]}" block "/etc/systemd/system/${patroni_unit[$node]}.d/etcd-recovery.conf" \
-            directory "${patroni_data_dir[$node]}" own_timeline "${timeline[$node]:-1}" list "${patroni_list[$node]}")$2
+        unit=${patroni_unit[$node]} directory=${patroni_data_dir[$node]} list=${patroni_list[$node]} own_timeline=${timeline[$node]:-1}
+        block=/etc/systemd/system/$unit.d/etcd-recovery.conf
+        program+=$'\n'$(declare -p unit directory list own_timeline block && echo "$2")
     done
     # shellcheck disable=SC2016 # the host expands it
     as_root "$1" bash -ec 'eval "$(cat)"' <<<"$program"
