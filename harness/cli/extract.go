@@ -39,7 +39,7 @@ func (a *app) extractCommand() *cobra.Command {
 		Example: `  # Show what has happened to a prefix since last night
   firedrill extract last-night.tar.age --prefix /app/ --against now.db
 
-  # Write the deleted keys. Then run: undelete/apply.sh etcdctl
+  # Write the deleted keys. Then run: sh undelete/apply.sh etcdctl
   firedrill extract last-night.tar.age --prefix /app/ --against now.db --out undelete
 
   # Write a deleted namespace. Then run: kubectl create -f shop

@@ -58,7 +58,7 @@ Nothing was written. Add --out DIRECTORY to get the files that create 2 keys.
 `)
 	expectTexts(t, p.stderr.String(), "may be swapped")
 	p.call(line+" --show-values", exitHeld, `/app/0000000000 - "`, `" + "`)
-	p.call(line+" --out undelete", exitHeld, "Wrote 2 keys to undelete", "./undelete/apply.sh etcdctl")
+	p.call(line+" --out undelete", exitHeld, "Wrote 2 keys to undelete", "sh undelete/apply.sh etcdctl")
 	p.call(line+" --out undelete", exitBroke, "undelete already exists")
 	p.call("extract backups --prefix /app/ --prefix /typo/", exitHeld, "last-night.tar.age in backups", "3 keys found", "no key under /typo/")
 

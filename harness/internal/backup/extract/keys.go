@@ -44,11 +44,7 @@ func (x *extraction) extractKeys(ctx context.Context, out *directory) error {
 		return nil
 	}
 
-	script := x.Out + "/" + applyFile
-	if !filepath.IsAbs(script) && !strings.HasPrefix(script, ".") {
-		script = "./" + script
-	}
-	x.Commands = []string{words.Quote(strings.ReplaceAll(script, "//", "/")) + " etcdctl    # add its flags, or put ssh HOST before it"}
+	x.Commands = []string{"sh " + words.Quote(filepath.Join(x.Out, applyFile)) + " etcdctl    # add its flags, or put ssh HOST before it"}
 	return x.writeTransactions(ctx, out, missing)
 }
 
