@@ -120,7 +120,8 @@ func (m *Member) assumeCertificate(files harness.TLSFiles, given settings) {
 		c.CA = files.CA
 	}
 	if key := cmp.Or(files.ClientKey, files.ClientCert); path.IsAbs(files.ClientCert) && path.IsAbs(key) {
-		c.Cert, c.Key = files.ClientCert, key
+		c.Cert = files.ClientCert
+		c.Key = key
 	}
 	switch {
 	case !m.IsEtcdKey(c.Key):

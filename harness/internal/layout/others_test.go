@@ -55,7 +55,8 @@ func TestAHostWithoutEtcdGetsNoSharedUnitOfEtcd(t *testing.T) {
 	if files := c.Others[0].Files; len(files) != 1 || files[0].Path != "/etc/systemd/system/shop.service" {
 		t.Errorf("got %v, want only shop.service", files)
 	}
-	if got, want := fmt.Sprint(c.SSHPort, c.Members[1].Address, c.Members[1].IPv6, *c.Auth), "2222 192.0.2.12 [2001:db8::12] {map[root:made-up-7] false}"; got != want {
+	got := fmt.Sprint(c.SSHPort, c.Members[1].Address, c.Members[1].IPv6, c.Auth.Passwords, c.Auth.ByCertificate)
+	if want := "2222 192.0.2.12 [2001:db8::12] map[root:made-up-7] false"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -55,7 +55,8 @@ func (n *node) findAuth(stated string) {
 		n.note("could not determine whether etcd has authentication enabled; if so, set `auth` in %s: %v", settingsFile, err)
 		return
 	}
-	if n.knowsAuth = true; !isEnabled {
+	n.knowsAuth = true
+	if !isEnabled {
 		return
 	}
 	n.note("etcd has authentication enabled, but its users are unknown; adjust `passwords` in %s to match your runbook", settingsFile)
@@ -89,7 +90,8 @@ func (n *node) requiresLogin() (bool, error) {
 	if strings.Contains(response, `"header"`) {
 		return false, nil
 	}
-	if ofCurl = cmp.Or(ofCurl, unexpected(response)); isRefusal(ofCurl) {
+	ofCurl = orUnexpected(ofCurl, response)
+	if isRefusal(ofCurl) {
 		return true, nil
 	}
 
@@ -115,7 +117,8 @@ func (n *node) findAdministrator() error {
 		}
 		switch _, err := n.runEtcdctl(listRoles, c, ""); {
 		case err == nil:
-			n.operator, n.knowsOperator = c, true
+			n.operator = c
+			n.knowsOperator = true
 			return nil
 		case !isRefusal(err):
 			return err

@@ -203,7 +203,8 @@ func TestTheCertificateOfABackupJobIsRecorded(t *testing.T) {
 	e := startSecuredEtcd(t)
 	must(t, os.Mkdir("a/closed", 0o755))
 	e.issue("a/closed/backup", "root")
-	edit(t, "a/etc/cron.d/etcd", "", "@daily root etcdctl --cacert=/pki/ca.crt --cert /closed/backup.crt --key '/closed/backup.key' snapshot save /srv/etcd.db\n")
+	edit(t, "a/etc/cron.d/etcd", "",
+		"@daily root etcdctl --cacert=/pki/ca.crt --cert /closed/backup.crt --key '/closed/backup.key' snapshot save /srv/etcd.db\n")
 
 	_, c := importBoth(t)
 	g := NewWithT(t)

@@ -68,7 +68,8 @@ func (n *node) addCertificate(c layout.Certificate) {
 	if !isPath(c.CA) {
 		c.CA = ""
 	}
-	c.CommonName, c.IsAssumed = leaf.Subject.CommonName, false
+	c.CommonName = leaf.Subject.CommonName
+	c.IsAssumed = false
 	n.certificates = append(n.certificates, c)
 }
 
@@ -101,17 +102,20 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 		n.doubt("the login of %s to etcd was not tried, because it lacks a CA or a client certificate", p.Unit)
 		return
 	}
-	r, to := askAuth, connection{files: files}
+	r := askAuth
+	to := connection{files: files}
 	secret := n.passwordOf(p)
 	if p.EtcdUser != "" {
 		body, _ := json.Marshal(map[string]string{"name": p.EtcdUser, "password": secret}) // strings always encode
-		r, to.secret = authenticate, string(body)
+		r = authenticate
+		to.secret = string(body)
 	}
 
 	var response string
 	var err error
 	for _, to.url = range p.Endpoints {
-		if response, err = n.send(r, to); !isUnreachable(err) {
+		response, err = n.send(r, to)
+		if !isUnreachable(err) {
 			break
 		}
 	}
@@ -119,13 +123,13 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 	if c := n.certificateWith(files.ClientKey); c != nil && (err == nil || endsHandshake) {
 		c.Refused = endsHandshake
 	}
-	switch {
-	case strings.Contains(response, `"header"`), strings.Contains(response, "authentication is not enabled"):
+	if strings.Contains(response, `"header"`) || strings.Contains(response, "authentication is not enabled") {
 		n.note("the login of %s to etcd works", p.Unit)
 		return
-	case err == nil: // the response has no token
-		err = unexpected(strings.ReplaceAll(response, cmp.Or(secret, password.Redacted), password.Redacted))
 	}
+
+	// Only the response to a successful login has a token.
+	err = orUnexpected(err, strings.ReplaceAll(response, cmp.Or(secret, password.Redacted), password.Redacted))
 	if endsHandshake || isRefusal(err) {
 		n.refusals = append(n.refusals, fmt.Sprintf("etcd refuses the login of %s: %v", p.Unit, err))
 		n.note("%s", n.refusals[len(n.refusals)-1])

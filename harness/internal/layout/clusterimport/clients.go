@@ -18,12 +18,15 @@ var (
 
 // clients returns the additional client certificates in etcd's certificate directory whose keys the ssh user can read on every
 // member. Other keys are omitted, because a drill makes the keys listed in cluster.yaml readable by every user.
+// Patroni's is omitted too, unless an existing directory lists it.
 func clients(members []*node) (all []layout.ClientFiles) {
 	first := members[0]
 	isFurther := func(pattern string) bool {
 		return !slices.ContainsFunc(members, func(n *node) bool {
 			name := strings.ReplaceAll(pattern, "%H", n.hostname)
-			return !slices.Contains(n.readable, name) || slices.ContainsFunc(members, func(other *node) bool { return other.names(name) || other.isPatronis(name) })
+			isListed := slices.ContainsFunc(n.copied.Member.Clients, func(c harness.TLSFiles) bool { return c.ClientCert == name })
+			isKnown := func(other *node) bool { return other.names(name) || (other.isPatronis(name) && !isListed) }
+			return !slices.Contains(n.readable, name) || slices.ContainsFunc(members, isKnown)
 		})
 	}
 	for _, name := range slices.Sorted(slices.Values(first.readable)) {

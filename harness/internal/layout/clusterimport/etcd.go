@@ -55,7 +55,7 @@ func (n *node) findVersion() {
 		found = versionIn.FindStringSubmatch(n.shell.ask(showVersion, n.member.Program))
 	}
 	if found == nil {
-		n.versionError = cmp.Or(err, unexpected(response))
+		n.versionError = orUnexpected(err, response)
 		n.note("could not determine the etcd version; set etcd-version in %s: %v", settingsFile, n.versionError)
 		return
 	}

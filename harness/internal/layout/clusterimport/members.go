@@ -29,12 +29,12 @@ func (n *node) findPeers() {
 		n.peers = list.Members
 		return
 	}
-	ofClientPort = cmp.Or(ofClientPort, unexpected(response))
+	ofClientPort = orUnexpected(ofClientPort, response)
 
 	response, ofPeerPort := n.send(askPeers, n.peerPort())
 	if json.Unmarshal([]byte(response), &n.peers) != nil || len(n.peers) == 0 {
 		n.peers = nil
-		n.peersError = fmt.Errorf("on the client port: %w; on the peer port: %w", ofClientPort, cmp.Or(ofPeerPort, unexpected(response)))
+		n.peersError = fmt.Errorf("on the client port: %w; on the peer port: %w", ofClientPort, orUnexpected(ofPeerPort, response))
 	}
 }
 

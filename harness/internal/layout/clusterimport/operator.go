@@ -23,10 +23,12 @@ func (n *node) findOperator() {
 	for _, c := range n.candidates {
 		_, err := n.send(askVersion, n.clientPort(c))
 		if err == nil {
-			n.operator, n.knowsOperator = c, true
+			n.operator = c
+			n.knowsOperator = true
 			return
 		}
-		if first = cmp.Or(first, err); isUnreachable(err) {
+		first = cmp.Or(first, err)
+		if isUnreachable(err) {
 			break
 		}
 	}
@@ -54,7 +56,8 @@ func (n *node) findCandidates() (all []harness.TLSFiles) {
 
 	etcds := []harness.TLSFiles{n.member.OwnClient(), {ClientCert: own.Cert, ClientKey: own.Key}}
 	for _, c := range slices.Concat([]harness.TLSFiles{n.copied.Member.OperatorTLS}, n.member.Clients, etcds, others) {
-		if c.CA = cmp.Or(c.CA, own.CA); isPath(c.ClientCert) && isPath(c.ClientKey) && !slices.Contains(all, c) {
+		c.CA = cmp.Or(c.CA, own.CA)
+		if isPath(c.ClientCert) && isPath(c.ClientKey) && !slices.Contains(all, c) {
 			all = append(all, c)
 		}
 	}

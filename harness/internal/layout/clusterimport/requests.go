@@ -46,9 +46,11 @@ func (n *node) send(r request, to connection) (string, error) {
 	if err != nil || u.Host == "" {
 		return "", errors.New("etcd's URL is not in the files that were read")
 	}
-	c, values := r.plain, items(to.etcdctl)
+	c := r.plain
+	values := items(to.etcdctl)
 	if u.Scheme != "http" {
-		c, values = r.withTLS, append(values, to.files.CA, to.files.ClientCert, to.files.ClientKey)
+		c = r.withTLS
+		values = append(values, to.files.CA, to.files.ClientCert, to.files.ClientKey)
 	}
 	a, _ := n.shell.tryWithSecret(to.secret, c, append(values, u.Scheme+"://"+u.Host)...)
 	if a.ok() {
@@ -76,7 +78,8 @@ func (n *node) runEtcdctl(r request, files harness.TLSFiles, login string) (stri
 		for _, tool := range *n.system.Tools {
 			if path.Base(tool) == "etcdctl" {
 				to := n.clientPort(files)
-				to.etcdctl, to.secret = tool, login
+				to.etcdctl = tool
+				to.secret = login
 				return n.send(r, to)
 			}
 		}
@@ -84,7 +87,10 @@ func (n *node) runEtcdctl(r request, files harness.TLSFiles, login string) (stri
 	return "", errNoEtcdctl
 }
 
-// unexpected returns the error for a response that is not the one that was asked for.
-func unexpected(response string) error {
+// orUnexpected returns the error of a request, or else an error that quotes its response.
+func orUnexpected(err error, response string) error {
+	if err != nil {
+		return err
+	}
 	return fmt.Errorf("etcd answered %q", words.Clip(response, maxErrorLength))
 }
