@@ -27,6 +27,7 @@ const (
 	patroniPassword = "Patr0ni-9"
 	patroniOnB      = `
 -- b/says/real --
+ADDRESS
 -- b/says/list-units --
 patroni.service loaded active running
 -- b/etc/systemd/system/patroni.service --
@@ -36,7 +37,7 @@ ExecStart=/usr/bin/patroni /etc/patroni/config.yml
 scope: orders
 name: b
 etcd3:
-  url: https://patroni:` + patroniPassword + `@CLIENT
+  url: https://patroni:` + patroniPassword + `@a:PORT
   cacert: /pki/ca.crt
   cert: /pki/app.crt
   key: /pki/app.key
@@ -63,14 +64,15 @@ func startSecuredEtcd(t *testing.T, flags ...string) securedEtcd {
 		flags = append(flags, side+"client-cert-auth", side+"trusted-ca-file=/pki/ca.crt", side+"cert-file=/pki/a.crt", side+"key-file=/pki/a.key")
 	}
 	unit := "-- a/etc/systemd/system/etcd.service --\n[Service]\nExecStart=/usr/bin/etcd --data-dir=/var/lib/etcd " + strings.Join(flags, " ")
-	fakeNodes(t, memberNode("a")+unit+"\n[Install]\nWantedBy=multi-user.target\n-- a/says/real --"+strings.ReplaceAll(patroniOnB, "CLIENT", m.Endpoint))
+	address, port, _ := net.SplitHostPort(m.Endpoint)
+	more := strings.NewReplacer("ADDRESS", address, "PORT", port).Replace("\n[Install]\nWantedBy=multi-user.target\n-- a/says/real --\nADDRESS" + patroniOnB)
+	fakeNodes(t, memberNode("a")+unit+more)
 	t.Setenv(loginVariable, "")
 	self, err := os.Executable()
 	must(t, err)
 	must(t, os.Symlink(self, "a/usr/bin/etcdctl"))
 
-	e := securedEtcd{t: t}
-	e.address, _, _ = net.SplitHostPort(m.Endpoint)
+	e := securedEtcd{t: t, address: address}
 	e.authority, err = pki.New("test", time.Now())
 	must(t, err)
 	e.issue("a/pki/a", "a")
@@ -93,7 +95,7 @@ func startSecuredEtcd(t *testing.T, flags ...string) securedEtcd {
 
 // issue writes a certificate and its key. It writes the CA's certificate beside them, unless that exists.
 func (e securedEtcd) issue(stem, commonName string) {
-	pair, err := e.authority.IssueAs(commonName, time.Now(), e.address, "127.0.0.1") // etcd checks a peer's source address
+	pair, err := e.authority.IssueAs(commonName, time.Now(), "a", e.address, "127.0.0.1") // etcd checks a peer's source address
 	must(e.t, err)
 	if ca := stem[:1] + "/pki/ca.crt"; content(ca) == "" {
 		edit(e.t, ca, "", string(e.authority.CertPEM()))
@@ -178,7 +180,7 @@ func TestPatronisCertificateIsRecordedWithWhatEtcdThinksOfIt(t *testing.T) {
 	e.authority, err = pki.New("another", time.Now())
 	must(t, err)
 	e.issue("b/pki/app", "")
-	wantDiff(t, DiffOptions{Update: true}, "updated "+changed, refused+"curl: (5")
+	wantDiff(t, DiffOptions{Update: true}, "updated "+changed, refused+"curl: (")
 	c, err = layout.Load("out", 0, nil)
 	must(t, err)
 	want.Refused = true

@@ -115,7 +115,7 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 	var err error
 	for _, to.url = range p.Endpoints {
 		response, err = n.send(r, to)
-		if !isUnreachable(err) {
+		if !isUnreachable(err) && !refusesCertificate(err) { // Patroni tries the next member too
 			break
 		}
 	}
@@ -142,7 +142,7 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 // connection may break before curl reads the alert.
 func refusesCertificate(err error) bool {
 	if !hasStatus(err, "35") {
-		return hasStatus(err, "55", "56")
+		return hasStatus(err, "16", "52", "55", "56")
 	}
 	_, alert, _ := strings.Cut(err.Error(), "alert ")
 	return strings.Contains(alert, "certificate") || strings.Contains(alert, "unknown ca")

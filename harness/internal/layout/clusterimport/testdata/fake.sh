@@ -32,13 +32,14 @@ docker)
     ;;
 findmnt) says mounts ;;
 curl | env)
-    if [ -e "$root/says/real" ]; then # the test runs an etcd on loopback
+    if [ -e "$root/says/real" ]; then # it has the loopback address of the test's etcd, whose name is a
         echo "$*" >>"$NODES/arguments"
         for arg; do
             shift
             case $arg in /*) [ ! -e "$root$arg" ] || arg=$root$arg ;; esac
             set -- "$@" "$arg"
         done
+        [ "$program" != curl ] || set -- "$@" --connect-to "a::$(says real):"
         exec "$program" "$@"
     fi
     shift $(($# - 1))
