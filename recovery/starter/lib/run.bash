@@ -82,10 +82,7 @@ read_options() {
                 choose_key "$2"
                 shift
                 ;;
-            -h | --help)
-                usage
-                exit
-                ;;
+            -h | --help) usage && exit ;;
             *) arguments+=("$1") ;;
         esac
         shift
@@ -147,8 +144,4 @@ confirm() {
     was_confirmed[$1]=yes
 }
 
-# with_commas WORD...
-with_commas() {
-    local IFS=,
-    echo "$*"
-}
+with_commas() { local IFS=, && echo "$*"; }

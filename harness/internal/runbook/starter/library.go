@@ -101,7 +101,7 @@ func (s sources) inline(name, settings string) (string, error) {
 	}
 
 	var text strings.Builder
-	for line := range strings.Lines(source) {
+	for _, line := range withOneFileEach(source) {
 		if libraryLine.MatchString(line) {
 			continue
 		}
@@ -125,4 +125,20 @@ func (s sources) inline(name, settings string) (string, error) {
 		text.WriteString(included + "\n")
 	}
 	return text.String(), nil
+}
+
+// withOneFileEach returns the lines of a file. A line that prints several files of the library becomes one line for each.
+func withOneFileEach(source string) (lines []string) {
+	for line := range strings.Lines(source) {
+		indent, files, isList := strings.Cut(line, `cat "$library"/`)
+		if !isList {
+			lines = append(lines, line)
+			continue
+		}
+		dir, names, _ := strings.Cut(strings.TrimSuffix(files, "}.bash\n"), "{")
+		for name := range strings.SplitSeq(names, ",") {
+			lines = append(lines, indent+`cat "$library/`+dir+name+".bash\"\n")
+		}
+	}
+	return lines
 }
