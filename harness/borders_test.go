@@ -101,7 +101,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/password/withhold", "ours/harness/internal/verdict/texts", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/system/userdir/memo", "ours/harness/internal/password/withhold", "ours/harness/internal/verdict/texts", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{
@@ -153,7 +153,7 @@ var borders = []border{
 	},
 	{
 		from: []string{"ours/harness/internal/wire/bastion"}, never: []string{"ours/...", "outside/..."}, deep: true,
-		save: append([]string{"ours/harness", "ours/harness/internal/wire/bastion/...", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/text/words", "ours/harness/internal/wire/relay"}, reader...),
+		save: append([]string{"ours/harness", "ours/harness/internal/wire/bastion/...", "ours/harness/internal/system/crew", "ours/harness/internal/system/files", "ours/harness/internal/wire/clip", "ours/harness/internal/wire/operation", "ours/harness/internal/password", "ours/harness/internal/system/userdir/memo", "ours/harness/internal/wire/realstep", "ours/harness/internal/system/unixsocket", "ours/harness/text/words", "ours/harness/internal/wire/relay"}, reader...),
 		why:  "the way to a drill's hosts knows no drill: what is not the operator's to see cannot come that way by accident",
 	},
 	{

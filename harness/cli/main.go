@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/go-logr/logr"
 	"github.com/spf13/cobra"
@@ -30,7 +31,7 @@ func Main(args []string, manual fs.FS) int {
 	signals, stop := console.CatchInterrupts(context.Background(), os.Stderr)
 	defer stop()
 	a := &app{
-		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout)}, manual: manual,
+		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout), Patience: 2 * time.Second}, manual: manual,
 		scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades(),
 		validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
 		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals, saltFile: salts.PrivateFile(),

@@ -42,12 +42,14 @@ func (a *app) recordCommand() *cobra.Command {
 }
 
 func (a *app) readRecord(c *cobra.Command, planFile string, locations []string) (render.Record, error) {
+	judge, done := a.busyEvaluating()
+	defer done()
 	plan, err := a.recordPlan(c, planFile)
 	if err != nil {
 		return render.Record{}, err
 	}
 
-	stored := a.collection(c, locations)
+	stored := a.collection(c, judge, locations)
 	stored.SkipsDamaged = plan == nil // with a plan, an older pass could take the place of a skipped failure
 	defer stored.Close()
 	if err := stored.Open(c.Context()); err != nil {
@@ -61,7 +63,7 @@ func (a *app) readRecord(c *cobra.Command, planFile string, locations []string) 
 	if err != nil {
 		return render.Record{}, err
 	}
-	return s.Record(c.Context())
+	return s.Record(c.Context(), version())
 }
 
 // recordPlan returns the plan of a record, or nil. An invalid plan is an error only if the command line names it.

@@ -6,11 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 func TestRecordShowsChangesAndDrillsThatNeverRan(t *testing.T) {
@@ -99,4 +101,30 @@ func TestRecordKeepsAnOldBackupOpen(t *testing.T) {
 	s.must(os.Remove(backup))
 	s.call("rehearse", exitBroke)
 	s.call("status", exitInconclusive, "rehearsal: the run ended without a result")
+}
+
+func TestRecordEvaluatesOnlyTheLastOfRepeatedPasses(t *testing.T) {
+	s := newStatusApp(t)
+	reportedBy := "v0.0.1"
+	s.change = func(r *reports.Report) { r.Firedrill = reportedBy }
+	s.call("test quota-exceeded", exitHeld)
+	reportedBy = version()
+	for range 3 {
+		s.call("test quota-exceeded", exitHeld)
+	}
+	dirs, err := filepath.Glob("firedrill-runs/*-quota-exceeded-*")
+	s.must(err)
+
+	var evaluated atomic.Int64
+	rejudge := s.rejudge
+	s.rejudge = func(dir string) (reports.Report, error) {
+		evaluated.Add(1)
+		return rejudge(dir)
+	}
+	s.expectRecord("Passed 4", "2 drills the verdict comes from the report, because the same drill has passed again")
+	s.same("the evaluated drills, one of them of another version", evaluated.Swap(0), "2")
+
+	s.must(os.Remove(filepath.Join(dirs[3], "evidence.json")))
+	s.expectRecord("Passed 3", "1 inconclusive")
+	s.same("the evaluated drills if the last proves nothing", evaluated.Load(), "3")
 }

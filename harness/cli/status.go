@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,6 +17,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/status"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
+	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // artifactHelp describes the archives that results.Collection reads.
@@ -66,6 +69,8 @@ func (a *app) statusCommand() *cobra.Command {
 
 // computeStatus reads the results at the locations, or else in defaultDir, which need not exist.
 func (a *app) computeStatus(c *cobra.Command, planFile string, locations []string, defaultDir string) (*status.Status, error) {
+	judge, done := a.busyEvaluating()
+	defer done()
 	plan, err := a.statusPlan(planFile)
 	if err != nil {
 		return nil, err
@@ -77,7 +82,7 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 	} else if len(locations) > 1 && !exists(defaultDir) { // a new clone has only the results of others
 		locations = slices.DeleteFunc(locations, func(location string) bool { return filepath.Clean(location) == defaultDir })
 	}
-	stored := a.collection(c, locations)
+	stored := a.collection(c, judge, locations)
 	stored.MayBeEmpty = isDefault
 	defer stored.Close()
 	if err := stored.Open(c.Context()); err != nil {
@@ -86,8 +91,23 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 	return status.Compute(c.Context(), plan, stored, a.today())
 }
 
-func (a *app) collection(c *cobra.Command, locations []string) *results.Collection {
-	return &results.Collection{Locations: locations, Judge: a.rejudge, Stdin: c.InOrStdin(), Warn: a.console.WarnOnce}
+// busyEvaluating shows the progress of a slow command until done is called. It counts the calls of judge.
+func (a *app) busyEvaluating() (judge results.Judge, done func()) {
+	var evaluated atomic.Int64
+	judge = func(dir string) (reports.Report, error) {
+		defer evaluated.Add(1)
+		return a.rejudge(dir)
+	}
+	return judge, a.console.Busy(func() string {
+		if n := evaluated.Load(); n > 0 {
+			return "evaluating the evidence: " + words.Count(n, "drill") + " so far"
+		}
+		return "reading the plan's files and the results"
+	})
+}
+
+func (a *app) collection(c *cobra.Command, judge results.Judge, locations []string) *results.Collection {
+	return &results.Collection{Locations: locations, Judge: judge, Stdin: c.InOrStdin(), Warn: a.console.WarnOnce}
 }
 
 func (a *app) today() time.Time {

@@ -131,6 +131,7 @@ func (a *app) test(c *cobra.Command, o *testOptions) error {
 	}
 	if o.run.dryRun {
 		defer a.continueDryRun()()
+		defer a.console.Busy(func() string { return "checking the plan's drills and files" })()
 	}
 	selected, err := a.selectDrills(c, o)
 	if err != nil {

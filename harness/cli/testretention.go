@@ -33,7 +33,7 @@ func (a *app) failedWithRetention(test *cobra.Command, runsDir string) []string 
 	if !exists(runsDir) {
 		return nil
 	}
-	stored := a.collection(test, []string{runsDir})
+	stored := a.collection(test, a.rejudge, []string{runsDir})
 	stored.MayBeEmpty = true
 	stored.Warn = func(string) {} // status reports results that cannot be read
 	defer stored.Close()

@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdstart"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -45,6 +46,13 @@ func (n *node) hasScriptIn(directive string) bool {
 
 // scriptHost presents a node's files and commands to etcdstart.Follow, which analyzes the node's scripts.
 type scriptHost struct{ node *node }
+
+func (h scriptHost) Cache() *memo.Cache {
+	if h.node.cluster == nil {
+		return nil
+	}
+	return h.node.cluster.Cache
+}
 
 func (h scriptHost) IsScript(program string) bool {
 	f, _ := h.node.file(program)

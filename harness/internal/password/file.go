@@ -10,6 +10,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -30,10 +31,11 @@ type file struct {
 	literals   []literal       // programs only: their strings and comments
 	variables  map[string]kind // those that other texts use as a password
 	meanings   meanings
+	cache      *memo.Cache // may be nil
 
 	// These are computed at their first use.
-	shape      func() string // the result of shapeOf
-	candidates func() candidates
+	shape   func() string // the result of shapeOf
+	matches func() candidates
 }
 
 var (
@@ -57,9 +59,20 @@ func newFileIn(l language, path, text string) file {
 		f.literals = literalsOf(text)
 	}
 	f.shape = sync.OnceValue(func() string { return shapeOf(text) })
-	f.candidates = sync.OnceValue(f.findCandidates)
+	f.matches = sync.OnceValue(f.findCandidates)
 	return f
 }
+
+// analyzed returns the result of an analysis that depends only on the file's path, language and text. Callers share the result.
+func analyzed[T any](f file, name string, analyze func() T) T {
+	if f.cache == nil {
+		return analyze()
+	}
+	result, _ := memo.Get(f.cache, f.text, [...]any{name, f.path, f.language}, func() (T, error) { return analyze(), nil })
+	return result
+}
+
+func (f file) candidates() candidates { return analyzed(f, "candidates", f.matches) }
 
 // isBare reports whether the file is neither a script nor has a structure, like a file with only a password.
 func (f file) isBare() bool { return f.language == data && !structured.MatchString(f.text) }

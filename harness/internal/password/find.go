@@ -188,7 +188,7 @@ func (f file) replaceable(secrets []span) []span {
 // secrets returns the spans of a file that their context marks as secrets. They may overlap. Those in unsure may also be
 // text that the file needs. Both Redact and Masker rely on it.
 func (f file) secrets() (sure, unsure []span) {
-	arguments := f.passwordArguments()
+	arguments := analyzed(f, "arguments", f.passwordArguments)
 	unambiguous := map[int]bool{} // keyed by start offset
 	for _, s := range (search{file: f, arguments: arguments, accepts: namesSecret, skipsAmbiguous: true}).all() {
 		unambiguous[s.start] = unambiguous[s.start] || s.kind == whole
@@ -201,7 +201,7 @@ func (f file) secrets() (sure, unsure []span) {
 			sure = append(sure, s)
 		}
 	}
-	for _, s := range f.possibleArguments(argumentRules) {
+	for _, s := range analyzed(f, "possible arguments", func() []span { return f.possibleArguments(argumentRules) }) {
 		_, end := word(f.text, len(strings.TrimRight(f.text[:s.start], `"'`)), "") // in quotes it may have blanks
 		unsure = append(unsure, span{s.start, max(s.end, end), whole})
 	}

@@ -80,7 +80,7 @@ type Compared struct {
 	WithUnread userdir.Sums
 
 	runbook *Runbook
-	code    string // of the runbook and Files, without comments
+	code    []string // of the runbook and Files, without comments
 }
 
 // maxSearched is how many bytes of a file are searched for the names of runbooks and programs.
@@ -100,7 +100,7 @@ func (c Checksums) Compared(runbooks []string, isResult func(name string, start 
 	for err == nil && len(unread) > 0 { // a file that is read may name a further one
 		var some Compared
 		some, err = c.comparedWithout(unread, others, isResult)
-		read := readBy(some.code, unread)
+		read := r.readBy(some.code, unread)
 		if len(read) == 0 {
 			some.WithUnread = all.Files
 			return some, err
@@ -143,7 +143,7 @@ func (c Checksums) comparedWithout(unread, others []string, isResult func(name s
 	}
 
 	for i := 0; i < len(code); i++ { // a called runbook may call another
-		for _, name := range calledBy(code[i], slices.Sorted(maps.Keys(uncalled))) {
+		for _, name := range r.calledBy(code[i], slices.Sorted(maps.Keys(uncalled))) {
 			code = append(code, uncalled[name])
 			delete(uncalled, name)
 		}
@@ -152,7 +152,7 @@ func (c Checksums) comparedWithout(unread, others []string, isResult func(name s
 		_, isUncalled := uncalled[f.Name]
 		return isUncalled
 	})
-	return Compared{Dir: r.Files.Dir, Files: files, runbook: r, code: strings.Join(code, "\n")}, nil
+	return Compared{Dir: r.Files.Dir, Files: files, runbook: r, code: code}, nil
 }
 
 // neverRun matches the files that `firedrill init` writes for other programs. They are compared, but call no runbook.
@@ -169,14 +169,23 @@ func isPage(name string) bool {
 // codeOf returns a file of the project without comments, and without a starter's advice, library and facts. In a page, # can be
 // root's prompt, so those lines stay.
 func (r *Runbook) codeOf(name, text string) string {
-	text = starter.WithoutFacts(starter.Outline(text))
-	if starter.IsGenerated(r.Source) {
-		text = starterAdvice.ReplaceAllString(text, "")
-	}
-	if isPage(name) {
-		return text
-	}
-	return comments.ReplaceAllString(text, "")
+	hasAdvice := analyzed(r, r.Source, "is generated", func() bool { return starter.IsGenerated(r.Source) })
+	return analyzed(r, text, [...]any{"code", hasAdvice, isPage(name)}, func() string {
+		text = starter.WithoutFacts(starter.Outline(text))
+		if hasAdvice {
+			text = starterAdvice.ReplaceAllString(text, "")
+		}
+		if isPage(name) {
+			return text
+		}
+		return comments.ReplaceAllString(text, "")
+	})
+}
+
+// analyzed runs each analysis of a text once, because the runbooks of a plan share most of their files.
+func analyzed[T any](r *Runbook, text string, analysis any, analyze func() T) T {
+	result, _ := memo.Get(r.lister.Cache, text, analysis, func() (T, error) { return analyze(), nil })
+	return result
 }
 
 // WithMatches returns the paths, and the files that match them as patterns.

@@ -28,23 +28,13 @@ var (
 )
 
 // calledBy returns those runbooks whose names the code has, or may compute. In doubt, a runbook counts as called.
-func calledBy(code string, runbooks []string) (called []string) {
-	if len(runbooks) == 0 || anyName.MatchString(code) {
+func (r *Runbook) calledBy(code string, runbooks []string) (called []string) {
+	if len(runbooks) == 0 || analyzed(r, code, "any name", func() bool { return anyName.MatchString(code) }) {
 		return runbooks
 	}
 
-	var endings []string
-	for _, match := range computedName.FindAllStringSubmatch(code, -1) {
-		endings = append(endings, match[1])
-	}
-	unquote := strings.NewReplacer(`\`, "", `"`, "", `'`, "")
-	for _, program := range startedPrograms(code) {
-		if computedPart.MatchString(program) {
-			endings = append(endings, unquote.Replace(computedPart.ReplaceAllString(program, "")))
-		}
-	}
-
-	literal := unquote.Replace(code)
+	endings := analyzed(r, code, "endings", func() []string { return computedEndings(code) })
+	literal := unquoted.Replace(code)
 	for _, name := range runbooks {
 		isModule := !slices.Contains([]string{".sh", ".bash", ".md", ".yml", ".yaml"}, path.Ext(name)) // it is loaded without its file's name
 		hasEnding := slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(name, ending) })
@@ -53,6 +43,21 @@ func calledBy(code string, runbooks []string) (called []string) {
 		}
 	}
 	return called
+}
+
+var unquoted = strings.NewReplacer(`\`, "", `"`, "", `'`, "")
+
+// computedEndings returns the literal ends of the names that the code computes.
+func computedEndings(code string) (endings []string) {
+	for _, match := range computedName.FindAllStringSubmatch(code, -1) {
+		endings = append(endings, match[1])
+	}
+	for _, program := range startedPrograms(code) {
+		if computedPart.MatchString(program) {
+			endings = append(endings, unquoted.Replace(computedPart.ReplaceAllString(program, "")))
+		}
+	}
+	return endings
 }
 
 // startedPrograms returns the words that name what a shell runs, as they were typed. A text that is not a script is read by lines.

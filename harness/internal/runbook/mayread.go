@@ -4,6 +4,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
@@ -31,20 +32,37 @@ func (r *Runbook) isSpare(name string) bool {
 	return err == nil && starter.IsGenerated(string(text))
 }
 
-// readBy returns those documents and spare versions of files that the code names, or may find without their names.
-func readBy(code string, names []string) (read []string) {
-	if len(names) == 0 {
-		return nil
-	}
-	code = forReaders.ReplaceAllString(code, "")
-	literal := strings.NewReplacer(`\`, "", `"`, "", `'`, "").Replace(code)
-	listings := listedFiles.FindAllStringSubmatch(literal, -1)
-	var extensions []string
-	for _, match := range computedName.FindAllStringSubmatch(code, -1) {
+// mentions are the ways in which the code of one file may refer to documents.
+type mentions struct {
+	code       string     // without what is meant for readers
+	listings   [][]string // the matches of listedFiles
+	extensions []string   // of computed names
+}
+
+func mentionsIn(code string) mentions {
+	m := mentions{code: forReaders.ReplaceAllString(code, "")}
+	m.listings = listedFiles.FindAllStringSubmatch(unquoted.Replace(m.code), -1)
+	for _, match := range computedName.FindAllStringSubmatch(m.code, -1) {
 		if match[1] != ".old" && match[1] != ".new" { // runbooks append these to the files of the nodes
-			extensions = append(extensions, match[1])
+			m.extensions = append(m.extensions, match[1])
 		}
 	}
+	return m
+}
+
+// readBy returns those documents and spare versions of files that the code of some files names, or may find without their names.
+func (r *Runbook) readBy(files, names []string) (read []string) {
+	var texts, extensions []string
+	var listings [][]string
+	for _, code := range files {
+		m := analyzed(r, code, "mentions", func() mentions { return mentionsIn(code) })
+		texts = append(texts, m.code)
+		listings = append(listings, m.listings...)
+		extensions = append(extensions, m.extensions...)
+	}
+	code := strings.Join(texts, "\n")
+	literal := unquoted.Replace(code)
+	findsAnyName := sync.OnceValue(func() bool { return anyName.MatchString(code) })
 
 	for _, name := range names {
 		isListed, isInNamedDir := false, false
@@ -56,7 +74,7 @@ func readBy(code string, names []string) (read []string) {
 			})
 			isInNamedDir = isInNamedDir || (dir != "." && strings.Contains(literal, dir))
 		}
-		mayBeData := path.Ext(name) == ".txt" && (isInNamedDir || anyName.MatchString(code))
+		mayBeData := path.Ext(name) == ".txt" && (isInNamedDir || findsAnyName())
 		if isListed || mayBeData || slices.Contains(extensions, path.Ext(name)) || strings.Contains(literal, path.Base(name)) {
 			read = append(read, name)
 		}

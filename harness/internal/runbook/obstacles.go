@@ -3,6 +3,7 @@ package runbook
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
@@ -39,7 +40,7 @@ func (c Compared) Obstacles(cluster *layout.Cluster) (obstacles []string) {
 
 func (c Compared) needsSudo() bool {
 	_, isPlaybook := c.runbook.Kind.(*Playbook)
-	return becomesRoot.MatchString(c.code) || (isPlaybook && slices.Contains(c.runbook.Options.Args, "-b"))
+	return becomesRoot.MatchString(strings.Join(c.code, "\n")) || (isPlaybook && slices.Contains(c.runbook.Options.Args, "-b"))
 }
 
 // needsOnNodes reports whether the runbook names a program, unless all its calls are optional or on the workstation.
@@ -52,7 +53,7 @@ func (c Compared) needsOnNodes(program string, cluster *layout.Cluster) bool {
 	if startsOnNodes && shellscan.Interpreter(r.Source) == program {
 		return true
 	}
-	if !slices.Contains(codeWord.FindAllString(c.code, -1), program) {
+	if !slices.Contains(codeWord.FindAllString(strings.Join(c.code, "\n"), -1), program) {
 		return false
 	}
 	if r.locate(cluster) != nil || r.Kind.read(&r, cluster) != nil {

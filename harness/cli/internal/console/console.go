@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
@@ -23,6 +24,8 @@ type Console struct {
 	Format   string       // output format of the result, see AddFormatFlags
 	Quiet    bool         // print no progress
 	Verbose  bool         // print every event and finding
+	// Patience is how long work may take before Busy mentions it. 0 means never.
+	Patience time.Duration
 
 	mu   sync.Mutex
 	lost error

@@ -205,11 +205,7 @@ func (c *Collection) readDrill(f foundFile, summary *reports.Report) ([]*Run, er
 		return []*Run{run}, nil
 	}
 
-	var report reports.Report
-	text, err := os.ReadFile(filepath.Join(run.dir, Report))
-	if err == nil {
-		report, err = reports.Decode(bytes.NewReader(text))
-	}
+	report, err := readReport(run.dir)
 	if err != nil {
 		report, err = c.Judge(run.dir)
 	}
@@ -218,6 +214,14 @@ func (c *Collection) readDrill(f foundFile, summary *reports.Report) ([]*Run, er
 	}
 	run.Drill = &report
 	return []*Run{run}, nil
+}
+
+func readReport(dir string) (reports.Report, error) {
+	text, err := os.ReadFile(filepath.Join(dir, Report))
+	if err != nil {
+		return reports.Report{}, err
+	}
+	return reports.Decode(bytes.NewReader(text))
 }
 
 func runsIn(files ...File) (runs []*Run, err error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -29,6 +30,12 @@ type Host interface {
 	Output(args []string) (output string, ok bool)
 	// Starts is called for each program that is neither etcd nor a script, possibly more than once.
 	Starts(etcdconfig.Process)
+}
+
+// CachingHost is a Host whose scripts are parsed only once in Lenient mode.
+type CachingHost interface {
+	Host
+	Cache() *memo.Cache
 }
 
 // Mode says how commands with an unknown effect are treated.

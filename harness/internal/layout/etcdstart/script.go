@@ -19,6 +19,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 const (
@@ -85,7 +86,11 @@ func (r *scriptReader) parse(script Script, dir string) (parsed *syntax.File, er
 			return nil, err
 		}
 	}
-	parsed, err = shellscan.Parse(script.File, script.Text)
+	var cache *memo.Cache
+	if host, ok := r.host.(CachingHost); ok && r.mode == Lenient { // Strict changes the result
+		cache = host.Cache()
+	}
+	parsed, err = memo.Get(cache, script.Text, script.File, func() (*syntax.File, error) { return shellscan.Parse(script.File, script.Text) })
 	if err != nil || r.mode == Lenient {
 		return parsed, err
 	}

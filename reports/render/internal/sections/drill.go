@@ -94,7 +94,12 @@ func withoutReport(o Outcome, id string) Result {
 }
 
 // reasonOf says in one paragraph why a drill did not pass.
-func reasonOf(r reports.Report) string { return drillHeader(withUserNames(r)).Reason() }
+func reasonOf(r reports.Report) string {
+	if r.Verdict == harness.Held { // a record may have thousands
+		return ""
+	}
+	return drillHeader(withUserNames(r)).Reason()
+}
 
 func drillHeader(r reports.Report) Result {
 	result := Result{

@@ -15,9 +15,10 @@ import (
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
 
-// Record returns the printable form of the status. It shows every stored run, so it evaluates all their evidence.
-func (s *Status) Record(ctx context.Context) (render.Record, error) {
-	if err := s.stored.Judge.Evaluate(ctx, s.stored.Runs...); err != nil {
+// Record returns the printable form of the status. It shows every stored run. version is that of this firedrill.
+func (s *Status) Record(ctx context.Context, version string) (render.Record, error) {
+	superseded, err := s.stored.EvaluateAll(ctx, version)
+	if err != nil {
 		return render.Record{}, err
 	}
 
@@ -39,6 +40,10 @@ func (s *Status) Record(ctx context.Context) (render.Record, error) {
 		} else if run.Drill != nil && !run.HasEvidence() {
 			page.Notes[run.ID()] = "the verdict comes from the report, because the evidence was not provided"
 		}
+	}
+
+	for _, run := range superseded {
+		page.Notes[run.ID()] = "the verdict comes from the report, because the same drill has passed again since"
 	}
 
 	page.Missing = s.missingRows()
