@@ -13,7 +13,7 @@ reach_patroni() {
     for node in "${patroni_nodes[@]}"; do
         host=${patroni_host[$node]}
         if is_among "$host" "${without[@]}"; then
-            confirm "Any rows that only $host has will be lost. Have you fenced it, so that its Patroni and PostgreSQL cannot run?" fenced
+            confirm "The new primary will lack any rows that only $host has. Have you fenced it, so that it serves no client of this cluster, and cannot reach this etcd?" fenced
             continue
         fi
         nodes+=("$node")
@@ -25,24 +25,33 @@ reach_patroni() {
     done
 }
 
-# check_patroni is for --check, and precedes a recovery. Only a cluster that serves can show whether Patroni could start again.
+# check_patroni is for --check, and precedes a recovery.
 check_patroni() {
-    local node failure
+    local host
     reach_patroni
     [[ $checks_only ]] || check_etcd_login
     ((${#problems[@]} == 0)) || return 0
     on_nodes inspect_node
-    for node in "${node_hosts[@]}"; do
-        [[ $checks_only || -z ${seen[$node,is_paused]:-} ]] || confirm "Patroni is paused, but must promote a node. End the pause?" resume
+    for host in "${node_hosts[@]}"; do
+        [[ $checks_only || -z ${seen[$host,is_paused]:-} ]] || confirm "Patroni is paused, but must promote a node. End the pause?" resume
     done
     [[ $checks_only ]] || say "The script stops Patroni on ${node_hosts[*]} after etcd, and then promotes the node that has all rows."
-    if [[ -z ${serving[*]} || -z $checks_only$rolls_back$undoes ]] || list_unfinished "${hosts[@]}"; then return 0; fi
+    list_unfinished "${hosts[@]}" || check_patronis_etcd
+}
+
+# check_patronis_etcd tries Patroni's login if etcd serves, or if this may be a practice that must not stop production's Patroni.
+check_patronis_etcd() {
+    local node host failure
+    [[ (${serving[*]} && $checks_only$rolls_back$undoes) || (-z ${serving[*]} && $omits_backup_job) ]] || return 0
     on_nodes try_patronictl
     for node in "${nodes[@]}"; do
-        failure=${seen[${patroni_host[$node]},${patroni_unit[$node]}/failure]:-}
-        [[ $failure ]] || continue
-        report_drift "${patroni_host[$node]}: Patroni may be unable to start again: $failure"
-        [[ $checks_only ]] || confirm "Stop Patroni although it may not start again?" anyway
+        host=${patroni_host[$node]} failure=${seen[${patroni_host[$node]},${patroni_unit[$node]}/failure]:-}
+        if [[ -z ${serving[*]} && -z $failure ]]; then
+            problems+=("Patroni on $host reaches an etcd that serves, so it does not use these hosts. To leave it alone, add: --without $host")
+        elif [[ ${serving[*]} && $failure ]]; then
+            report_drift "$host: Patroni may be unable to start again: $failure"
+            [[ $checks_only ]] || confirm "Stop Patroni although it may not start again?" anyway
+        fi
     done
 }
 
@@ -210,6 +219,6 @@ try_patronictl() (
     [[ ! -e $block ]] || { echo "$unit/failure $block blocks it. If you have given a recovery up, delete that file." && exit; }
     [[ $pid != *=0 ]] || { echo "$unit/failure $unit does not run, so its login cannot be tried" && exit; }
     while read -rd '' pair; do [[ $pair != PATRONI_* ]] || export "${pair?}"; done <"/proc/${pid#*=}/environ"
-    cd "/proc/${pid#*=}/cwd" && output=$(eval "timeout 30 $list" 2>&1) ||
+    cd "/proc/${pid#*=}/cwd" && output=$(eval "$list" 2>&1) ||
         echo "$unit/failure '$list' fails: ${output##*$'\n'}. With passwords, etcd 3.4.42, 3.5.28, 3.6.9 and later need Patroni 4.1.1."
 )

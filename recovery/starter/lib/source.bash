@@ -191,7 +191,7 @@ confirm_new_cluster() {
     ((${#unknown_members[@]} == 0)) || warn "Continue only if the members at ${unknown_members[*]} are fenced, so that they cannot return."
     say "Check that these are the right machines, and that etcd has no other members."
     has_hook stop_clients || say "First stop the clients that old data can mislead, such as a kube-apiserver on another host."
-    [[ -z $auth || $survivor ]] || say "etcd's users, roles and passwords go back to those in $source_name. ETCDCTL_USER must be valid there."
+    [[ -z $auth || $survivor ]] || say "etcd's users, roles and passwords go back to those in $source_name, so your login must be valid there."
     confirm "$1"
 
     ((${#written[@]} == 0)) || confirm "Stop the cluster that serves on ${written[*]}, and lose its writes?" stop

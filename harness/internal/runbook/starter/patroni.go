@@ -57,9 +57,10 @@ func (s *site) declarePatroni() []string {
 }
 
 // listCommand returns the command with which root lists a node's cluster, as the node's user and with its settings.
+// patronictl would wait for etcd without a limit.
 func listCommand(node layout.PatroniNode) string {
 	dir, program := path.Split(node.Program)
-	command := []string{"runuser", "-u", node.User, "--", dir + strings.Replace(program, "patroni", "patronictl", 1)}
+	command := []string{"runuser", "-u", node.User, "--", "timeout", "30", dir + strings.Replace(program, "patroni", "patronictl", 1)}
 	if node.SettingsPath != "" {
 		command = append(command, "-c", node.SettingsPath)
 	}

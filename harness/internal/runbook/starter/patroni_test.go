@@ -90,6 +90,20 @@ func TestAHostOfPatroniIsLeftOutOnlyByName(t *testing.T) {
 	})
 }
 
+func TestPatronisLoginIsTriedBeforeItIsStopped(t *testing.T) {
+	const (
+		prepare = `nodes=(/db/shop/members/p); on_nodes() { seen[p,patroni.service/failure]=$error; }`
+		check   = "; check_patronis_etcd; require_no_problems"
+	)
+	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
+		"has a serving; checks_only=yes error=" + check:             "^$",
+		"has a serving; checks_only=yes error=denied" + check:       "^PROBLEM: p: .*start again: denied.*exit status 1$",
+		"has a serving; rolls_back=yes error=denied" + check:        "start again: denied\nasked for anyway\n$",
+		"has a stopped; omits_backup_job=yes error=refused" + check: "^$",
+		"has a stopped; omits_backup_job=yes error=" + check:        "^PROBLEM: .*does not use these hosts.*exit status 1$",
+	})
+}
+
 func TestKeysOfAnUndeclaredPatroniStopARecovery(t *testing.T) {
 	dir := t.TempDir()
 	s := newStore(t)

@@ -17,5 +17,5 @@ at pg-2 'sed -i "s/:2379/:2397/g" /etc/patroni/config.yml'
 attempt restore.sh --check
 at pg-2 'sed -i "s/:2397/:2379/g" /etc/patroni/config.yml'
 ((status == 1)) || fail "--check exited with $status, want 1"
-says 'PROBLEM: pg-2: Patroni may be unable to start again'
+says 'PROBLEM: pg-2: Patroni may be unable to start again.*2397'
 omits 'pg-1: Patroni may'
