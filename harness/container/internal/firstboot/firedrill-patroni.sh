@@ -47,7 +47,10 @@ streams() { [ "$(on "$1" 'select status from pg_stat_wal_receiver' 2>/dev/null)"
 
 await_replica() {
     echo "waiting until ${1%%:*} follows the primary" >&2
-    until streams "$1"; do sleep 0.5; done
+    until streams "$1"; do
+        on "$1" 'select pg_reload_conf()' >/dev/null 2>&1 || true # ends the fall_behind of an earlier disaster
+        sleep 1
+    done
 }
 
 # move_primary SERVER. The request names the old leader, so Patroni refuses a repetition after the move.
@@ -65,8 +68,11 @@ fall_behind() {
     echo "waiting until ${1%%:*} falls behind" >&2
     on "$1" "alter system set wal_retrieve_retry_interval = '1h'"
     on "$1" 'select pg_reload_conf()'
+    client=$(on "$1" 'select inet_server_addr()')
     while streams "$1"; do
-        on "$1" 'select pg_terminate_backend(pid) from pg_stat_wal_receiver'
+        for sender in $servers; do # PostgreSQL does not end a receiver on request
+            on "$sender" "select pg_terminate_backend(pid) from pg_stat_replication where client_addr = '$client'"
+        done
         sleep 1
     done
     on "$1" 'alter system reset wal_retrieve_retry_interval'
