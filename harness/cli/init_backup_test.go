@@ -36,6 +36,13 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 	p.same("its victims", last.Victims, "[all]")
 }
 
+func TestInitSaysWhereTheBackupJobGetsItsPassword(t *testing.T) {
+	p := newPlanApp(t)
+	p.call("cluster new ours/nodes", exitHeld)
+	writeInput(t, "ours/nodes/cluster.yaml", "auth: password\npasswords: {root: made-up}\n")
+	p.call("init ours --cluster ours/nodes", exitHeld, "write ETCDCTL_USER=NAME:PASSWORD into /etc/etcd-backup.env")
+}
+
 func TestOnlyAPlanWithTheStarterJobDrillsAnEmptyReplacement(t *testing.T) {
 	needs.Declare(t, needs.CPU)
 	for cluster, want := range map[string]string{"./nodes": "[booted new empty] [yes yes]", "systemd": "[booted new] [yes]"} {

@@ -123,10 +123,15 @@ func HowToInstall(draft planfile.Draft, job SuppliedJob) string {
 		return fmt.Sprintf("%s already has the starter backup job. If it is installed, copy a node's /etc/etcd-backup.conf to %s.\n"+
 			"Otherwise, fill in that file, and run: %s\n"+moreOnInstalling, draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 	}
+	password := ""
+	if draft.NeedsPassword {
+		password = "     On each node, write ETCDCTL_USER=NAME:PASSWORD into /etc/etcd-backup.env, readable only by root. The user needs etcd's\n" +
+			"     role root. Export the same variable here for the runbooks.\n"
+	}
 	return fmt.Sprintf("no backup job was found, so one was added to %s and its cluster.yaml. Your nodes do NOT have it yet:\n"+
 		"  1. Install age here and on the nodes. Run `age-keygen -o ~/etcd-backup.key`, and keep a copy: no backup opens without it.\n"+
 		"     With age 1.4 or later, add -pq=false, so that an older age on the nodes can use the key.\n"+
-		"  2. Set the destination and the public key in %s.\n"+
+		"  2. Set the destination and the public key in %s.\n"+password+
 		"  3. In the plan's directory, run this command, and then `firedrill cluster diff`:\n       %s\n"+moreOnInstalling,
 		draft.Cluster, planfile.BackupSettings, draft.StarterJob.InstallCommand)
 }

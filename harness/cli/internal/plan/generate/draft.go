@@ -84,6 +84,7 @@ func (g Generator) EmptyDraft(cluster string) (planfile.Draft, error) {
 		users = slices.Sorted(maps.Keys(facts.Auth.Passwords))
 	}
 	return planfile.Draft{
+		NeedsPassword:  facts.Auth != nil && !facts.Auth.ByCertificate,
 		Users:          users,
 		Cluster:        cluster,
 		HasEtcdVersion: planfile.NamesEtcdRelease(cluster, g.Cache),

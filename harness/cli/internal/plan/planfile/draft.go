@@ -28,6 +28,7 @@ type Draft struct {
 	HasBackupJob   bool
 	Kubernetes     bool     // the drills require Kubernetes nodes
 	SampleBackup   string   // the file for rehearsals; "": none
+	NeedsPassword  bool     // etcd requires one
 	Users          []string // those of etcd whose passwords the cluster's files have
 	Runbooks       []Runbook
 	Omitted        []Omission
