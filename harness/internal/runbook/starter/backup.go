@@ -17,7 +17,7 @@ const backupFactsHeader = "# What backup.sh knows about this node. Put your own 
 
 // factsOfBackup are the facts that backup.sh reads.
 var factsOfBackup = strings.Fields(`client_url client_port ca_file cert_file key_file tls_files data_dir supervisor unit manifest
-	image container project service etcdctl`)
+	image container project service etcdctl etcdutl snapshot_tool`)
 
 // CheckNeedsBackupJob returns why a cluster without `backup-job` should not get the starter job, or nil.
 func (set *Set) CheckNeedsBackupJob() error {
