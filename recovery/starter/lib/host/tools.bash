@@ -64,7 +64,7 @@ forget_etcdctl_variables() {
 run_etcdctl() (
     [[ $endpoint ]] || find_endpoint
     [[ -z $etcd_user ]] || export ETCDCTL_USER=$etcd_user
-    set -- --endpoints "$endpoint" --command-timeout "$1s" "${@:2}"
+    set -- --endpoints "$endpoint" --dial-timeout "$1s" --command-timeout "$1s" "${@:2}" # the first limits the login
     if [[ $supervisor != docker ]]; then
         exec "$(tool_path etcdctl)" ${ca_file:+--cacert "$ca_file"} ${cert_file:+--cert "$cert_file" --key "$key_file"} "$@"
     fi
