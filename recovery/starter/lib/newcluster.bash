@@ -19,7 +19,6 @@ fetch_old_data() {
     source_title=$host:$directory
     use_snapshot "$source_title"
     find_undeclared_patroni
-    require_no_problems
     show_data
 }
 

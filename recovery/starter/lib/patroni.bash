@@ -17,9 +17,8 @@ reach_patroni() {
             continue
         fi
         nodes+=("$node")
-        is_among "$host" "${node_hosts[@]}" || node_hosts+=("$host")
-    done
-    for host in "${node_hosts[@]}"; do
+        ! is_among "$host" "${node_hosts[@]}" || continue
+        node_hosts+=("$host")
         [[ ${login[$host,works]:-} ]] || connect "$host"
         [[ ${login[$host,works]:-} ]] || problems+=("$host runs Patroni and may have the newest rows, but does not answer (${seen[$host,ssh_error]:-${seen[$host,problems]%$'\n'}}). If it is lost, add: --without $host")
     done
@@ -27,7 +26,7 @@ reach_patroni() {
 
 # check_patroni is for --check, and precedes a recovery.
 check_patroni() {
-    local host
+    local node host failure
     reach_patroni
     [[ $checks_only ]] || check_etcd_login
     ((${#problems[@]} == 0)) || return 0
@@ -36,12 +35,9 @@ check_patroni() {
         [[ $checks_only || -z ${seen[$host,is_paused]:-} ]] || confirm "Patroni is paused, but must promote a node. End the pause?" resume
     done
     [[ $checks_only ]] || say "The script stops Patroni on ${node_hosts[*]} after etcd, and then promotes the node that has all rows."
-    list_unfinished "${hosts[@]}" || check_patronis_etcd
-}
+    ! list_unfinished "${hosts[@]}" || return 0
 
-# check_patronis_etcd tries Patroni's login if etcd serves, or if this may be a practice that must not stop production's Patroni.
-check_patronis_etcd() {
-    local node host failure
+    # Patroni's login is tried if etcd serves, or if this may be a practice that must not stop production's Patroni.
     [[ (${serving[*]} && $checks_only$rolls_back$undoes) || (-z ${serving[*]} && $omits_backup_job) ]] || return 0
     on_nodes try_patronictl
     for node in "${nodes[@]}"; do
@@ -115,7 +111,6 @@ await_nodes() {
 # read_positions sets timeline, position and empty. See touch_member in Patroni's ha.py.
 read_positions() {
     local node
-    timeline=() position=()
     for node in "${members[@]}"; do
         if [[ ${reported[$node]:-} =~ \"running\",\"role\":\"replica\".*\"xlog_location\":([1-9][0-9]*).*\"timeline\":([0-9]+) ]]; then
             position[$node]=${BASH_REMATCH[1]} timeline[$node]=${BASH_REMATCH[2]}
@@ -181,8 +176,7 @@ call_nodes() {
         block=/etc/systemd/system/$unit.d/etcd-recovery.conf
         program+=$'\n'$(declare -p unit directory list own_timeline block && echo "$2")
     done
-    # shellcheck disable=SC2016 # the host expands it
-    as_root "$1" bash -ec 'eval "$(cat)"' <<<"$program"
+    as_root "$1" bash -ec "eval \"\$(cat)\"" <<<"$program"
 }
 
 inspect_node() {

@@ -37,7 +37,6 @@ choose_hosts() {
     for host in "${hosts[@]}"; do [[ ${seen[$host,state]} != unreachable ]] || leave_out "$host"; done
     find_undeclared_patroni "${survivor:-$newest}"
     with_patroni check_patroni
-    require_no_problems
 }
 
 # with_patroni COMMAND... Only a cluster with Patroni has patroni.bash.
@@ -48,8 +47,7 @@ find_undeclared_patroni() {
     local key known keys='' undeclared=()
     [[ -z $snapshot ]] || keys=$(print_patroni_keys "$snapshot")
     if has_data "${1:-}"; then
-        run_on_hosts "$1" print_patroni_keys "${seen[$1,data_dir]}/member/snap/db"
-        ((${#failed_hosts[@]} == 0)) || fail_step "the search for Patroni's keys"
+        step "$1" print_patroni_keys "${seen[$1,data_dir]}/member/snap/db"
         keys+=$'\n'$(<"$scratch/$1.out")
     fi
     while read -r key; do

@@ -78,29 +78,30 @@ func TestOnlyANodeWithAllRowsIsPromoted(t *testing.T) {
 func TestAHostOfPatroniIsLeftOutOnlyByName(t *testing.T) {
 	const prepare = `connect() { if [[ $1 == "$down" ]]; then seen[$1,ssh_error]=refused; else login[$1,works]=yes; fi; }
 		begin_recovery() { has a stopped; has b stopped; if [[ $down == c ]]; then seen[c,state]=unreachable; else has c stopped; fi; }
-		on_nodes() { echo "$1 on ${node_hosts[*]}"; }`
+		on_nodes() { echo "$1 on ${node_hosts[*]}"; }
+		choose() { choose_hosts; require_usable_source; }; check_fencing() { :; }; source_names= source_urls=`
 	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
-		"down=; choose_hosts":                        "^inspect_node on c p q\n",
-		"down=q; choose_hosts":                       "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
-		"down=c; choose_hosts":                       "^PROBLEM: c runs Patroni.*exit status 1$",
-		"down=q without=(q); choose_hosts":           "^asked for fenced\ninspect_node on c p\n",
-		"down= auth=password; choose_hosts":          "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
-		"down=; seen[p,is_paused]=yes; choose_hosts": "asked for resume",
-		"down= without=(other); choose_hosts":        "other is not one of",
+		"down=; choose":                        "^inspect_node on c p q\n",
+		"down=q; choose":                       "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
+		"down=c; choose":                       "^PROBLEM: c runs Patroni.*exit status 1$",
+		"down=q without=(q); choose":           "^asked for fenced\ninspect_node on c p\n",
+		"down= auth=password; choose":          "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
+		"down=; seen[p,is_paused]=yes; choose": "asked for resume",
+		"down= without=(other); choose":        "other is not one of",
 	})
 }
 
 func TestPatronisLoginIsTriedBeforeItIsStopped(t *testing.T) {
 	const (
-		prepare = `nodes=(/db/shop/members/p); on_nodes() { seen[p,patroni.service/failure]=$error; }`
-		check   = "; check_patronis_etcd; require_no_problems"
+		prepare = `patroni_nodes=(/db/shop/members/p); login[p,works]=yes; on_nodes() { seen[p,patroni.service/failure]=$error; }`
+		check   = "; check_patroni; require_no_problems"
 	)
 	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
 		"has a serving; checks_only=yes error=" + check:             "^$",
 		"has a serving; checks_only=yes error=denied" + check:       "^PROBLEM: p: .*start again: denied.*exit status 1$",
 		"has a serving; rolls_back=yes error=denied" + check:        "start again: denied\nasked for anyway\n$",
-		"has a stopped; omits_backup_job=yes error=refused" + check: "^$",
-		"has a stopped; omits_backup_job=yes error=" + check:        "^PROBLEM: .*does not use these hosts.*exit status 1$",
+		"has a stopped; omits_backup_job=yes error=refused" + check: "^The script stops[^\n]*\n$",
+		"has a stopped; omits_backup_job=yes error=" + check:        "PROBLEM: .*does not use these hosts.*exit status 1$",
 	})
 }
 
