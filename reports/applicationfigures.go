@@ -26,8 +26,12 @@ type ApplicationFigures struct {
 // OutputUnevaluated is the kind of a change in a drill of an older version, which had no check for it.
 const OutputUnevaluated harness.ApplicationChangeKind = "unevaluated"
 
-// ApplicationFigures returns the figures of each of r.Applications.
+// ApplicationFigures returns the figures of each of r.Applications. A drill that passed with a safe stop has none, because it
+// neither waits for the applications nor lists their records.
 func (r Report) ApplicationFigures() (all []ApplicationFigures) {
+	if r.Verdict == harness.Held && r.hasStopped() {
+		return nil
+	}
 	downtimes := r.Downtime().Applications
 	for i, app := range r.Applications {
 		all = append(all, ApplicationFigures{
@@ -40,9 +44,10 @@ func (r Report) ApplicationFigures() (all []ApplicationFigures) {
 }
 
 // unevaluatedChange compares the output before the fault with that after the recovery, unless a check has done so. An output
-// that changed too often to be listed says nothing.
+// that changed too often to be listed says nothing, nor does that of an application that did not recover.
 func (r Report) unevaluatedChange(app Application) *harness.ApplicationChange {
-	if app.ChangesMore > 0 || slices.ContainsFunc(r.Findings, func(f harness.Finding) bool { return f.Check == "applications-unchanged" }) {
+	isEvaluated := slices.ContainsFunc(r.Findings, func(f harness.Finding) bool { return f.Check == "applications-unchanged" })
+	if isEvaluated || app.ChangesMore > 0 || app.OutageOpen {
 		return nil
 	}
 	collected, wasCollected := r.Moments[string(harness.Collected)]

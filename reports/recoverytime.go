@@ -15,10 +15,14 @@ func (r Report) RecoveryTime() (ms int64, ok bool) {
 
 // recoveryFinished reports whether the procedure ran to its end, and left a healthy cluster.
 func (r Report) recoveryFinished() bool {
-	if r.OutageOpen || r.Procedure.Outcome == "failed" || r.Procedure.Outcome == "refused" {
+	if r.OutageOpen || r.hasStopped() {
 		return false
 	}
 	return r.Verdict == harness.Held || r.Phases.Redundancy > 0
+}
+
+func (r Report) hasStopped() bool {
+	return r.Procedure.Outcome == "failed" || r.Procedure.Outcome == "refused"
 }
 
 // servedDamagedData returns how long a cluster kept acknowledging writes during a recovery that then replaced it, as after keys

@@ -143,6 +143,23 @@ func TestRecordsThatWereNotComparedAreNeverCalledKept(t *testing.T) {
 	))
 }
 
+func TestASafeStopSaysNothingOfAnApplication(t *testing.T) {
+	g := NewWithT(t)
+	for _, outcome := range []string{"failed", "refused"} {
+		r := keepingOrders(restored())
+		r.Procedure.Outcome = outcome
+		app := &r.Applications[0]
+		app.OutageOpen = true
+		app.Records.Unknown = "it was not seen to work after the recovery"
+		app.Changes = []reports.OutputChange{{At: r.Moments[string(harness.Struck)] + 1, From: "primary", To: "read-only"}}
+		g.Expect(r.ApplicationFigures()).To(BeEmpty())
+		g.Expect(unwrappedSummary(r) + recordOfOrders(t, r)).NotTo(Or(ContainSubstring("may have lost"), ContainSubstring("not seen to recover")))
+
+		r.Verdict = harness.Violated
+		g.Expect(render.ApplicationsLine(r.ApplicationFigures()...)).To(Equal("orders may have lost records, was not seen to recover"))
+	}
+}
+
 func TestAFailedApplicationShowsItsLastErrorAndTheHazardsOnAScreen(t *testing.T) {
 	r := keepingOrders(restored())
 	r.Verdict = harness.Violated
