@@ -319,3 +319,14 @@ func TestAPausedStrike(t *testing.T) {
 		t.Errorf("%v, %v", v.Flags, v.Tables["recovered"])
 	}
 }
+
+// While the checks run, Wall.Outage is only etcd's, so a missed RTO could seem to be met.
+func TestTheRTOClockEndsWithTheRecovery(t *testing.T) {
+	for phase, want := range map[Phase]bool{Waiting: true, Alarm: true, Judging: false, Over: false} {
+		w := stageAt(phase).Wall
+		w.RTO = time.Minute
+		if got := slices.Contains(viewOfWall(w).Flags, "rto"); got != want {
+			t.Errorf("%s: the clock is shown: %t, want %t", phase, got, want)
+		}
+	}
+}

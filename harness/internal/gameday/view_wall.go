@@ -138,9 +138,9 @@ func (v *view) clocks(w Wall) {
 	}
 }
 
-// rto adds the outage and its limit. When the game day is over, the debrief has the final figure instead.
+// rto adds the outage and its limit, until the team has finished. The debrief has the final figures.
 func (v *view) rto(w Wall) {
-	if w.RTO > 0 && w.Phase != Over {
+	if w.RTO > 0 && w.Phase != Judging && w.Phase != Over {
 		v.Flags = append(v.Flags, "rto")
 	}
 	outage := cell{Text: digits(w.Outage)}
