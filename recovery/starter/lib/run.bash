@@ -82,7 +82,7 @@ read_options() {
                 choose_key "$2"
                 shift
                 ;;
-            -h | --help) usage && exit ;;
+            -h | --help) usage; exit ;;
             *) arguments+=("$1") ;;
         esac
         shift

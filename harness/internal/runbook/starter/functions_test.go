@@ -304,3 +304,10 @@ func TestAMemberThatStaysFullIsNoSuccess(t *testing.T) {
 		"has m3 unreachable" + free: "m3 may raise it again.*exit status 1",
 	})
 }
+
+func TestHelpEndsAScriptEvenIfItCannotBePrinted(t *testing.T) {
+	readOptions := between(t, generate(t, "systemd", "data-lost").Script, "read_options() {", "\n}\n") + "\n}\n"
+	if got := bash(t, ".", readOptions+"is_among() { :; }; usage() { false; }; read_options --help; echo continued"); got != "exit status 1" {
+		t.Errorf("got %q, want only the status 1", got)
+	}
+}
