@@ -32,7 +32,7 @@
       holds-if: The affected hosts were off when the recovery began, and still had their disks.
       remedy: Look for the fault in `timeline.jsonl`, and run the drill again.
     - check: applications-worked
-      holds-if: Every application in `cluster.yaml` passed its check before the fault.
+      holds-if: Every application in `cluster.yaml` passed its check before the fault, listed all of its records, and printed each part in `accept-changes`.
       remedy: Run the drill with `--keep`, and try the check on its host. Install the application in the cluster's Dockerfile.
     - check: machine-kept-up
       holds-if: This machine was fast enough to finish the drill.
