@@ -132,14 +132,19 @@ func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
 	}
 
 	p = PatroniNode{Host: n.Host, Hostname: n.Hostname, Unit: unit, User: cmp.Or(s.last("User").value, "root")}
-	if p.Program, p.SettingsPath = n.findPatroniCall(args); p.Program == "" {
+	p.Program, p.SettingsPath = n.findPatroniCall(args)
+	if p.Program == "" {
 		return p, false
 	}
 	p.WorkingDir = path.Join("/", strings.TrimLeft(s.last("WorkingDirectory").value, "-~"))
 	if p.SettingsPath != "" && !path.IsAbs(p.SettingsPath) {
 		p.SettingsPath = path.Join(p.WorkingDir, p.SettingsPath)
 	}
-	if err := cmp.Or(envErr, p.readSettings(n, env)); err != nil {
+	err = envErr
+	if err == nil {
+		err = p.readSettings(n, env)
+	}
+	if err != nil {
 		problem, _ := hint.Cut(err.Error())
 		p.Unsupported = "has settings that cannot be read: " + problem
 		return p, true
@@ -222,7 +227,9 @@ func (p *PatroniNode) readEndpoints() {
 	port := cmp.Or(s["etcd3.port"], "2379")
 	hosts := cmp.Or(s["etcd3.hosts"], s["etcd3.host"])
 	if u, err := url.Parse(cmp.Or(s["etcd3.proxy"], s["etcd3.url"])); err == nil && u.Host != "" {
-		scheme, hosts, port = u.Scheme, u.Host, "2379"
+		scheme = u.Scheme
+		hosts = u.Host
+		port = "2379"
 		p.EtcdUser = u.User.Username()
 		p.EtcdPassword, _ = u.User.Password()
 	}

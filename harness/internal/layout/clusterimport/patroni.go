@@ -84,18 +84,22 @@ func (n *node) askPatroniAPI(p *foundPatroni) {
 		scheme = "https://"
 	}
 	ask := func(path string, answer any) {
-		command, values := askPatroni, []string{scheme + net.JoinHostPort(host, port) + path}
+		address := scheme + net.JoinHostPort(host, port) + path
+		var text string
 		if s["restapi.verify_client"] == "required" {
 			cert := cmp.Or(s["ctl.certfile"], s["restapi.certfile"])
-			command, values = askPatroniTLS, []string{cert, cmp.Or(s["ctl.keyfile"], s["restapi.keyfile"], cert), values[0]}
+			text = n.shell.ask(askPatroniTLS, cert, cmp.Or(s["ctl.keyfile"], s["restapi.keyfile"], cert), address)
+		} else {
+			text = n.shell.ask(askPatroni, address)
 		}
-		_ = json.Unmarshal([]byte(n.shell.ask(command, values...)), answer) // on error, the answer stays empty
+		_ = json.Unmarshal([]byte(text), answer) // on error, the answer stays empty
 	}
 
 	var status struct {
 		Patroni struct{ Version, Scope string }
 	}
-	if ask("/patroni", &status); status.Patroni.Scope != p.Scope || !layout.IsPatroniVersion(status.Patroni.Version) {
+	ask("/patroni", &status)
+	if status.Patroni.Scope != p.Scope || !layout.IsPatroniVersion(status.Patroni.Version) {
 		return
 	}
 	p.version = status.Patroni.Version

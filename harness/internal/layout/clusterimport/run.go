@@ -37,7 +37,10 @@ func Run(ctx context.Context, o Options) (string, error) {
 	}
 	patronis := adoptPatronis(nodes, members)
 	if o.RequireAllMembers {
-		if err := cmp.Or(requireAll(members), requireAllPatroniNodes(patronis, nodes)); err != nil {
+		if err := requireAll(members); err != nil {
+			return "", err
+		}
+		if err := requireAllPatroniNodes(patronis, nodes); err != nil {
 			return "", err
 		}
 	}
