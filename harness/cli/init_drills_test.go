@@ -134,13 +134,13 @@ func TestANewPlanDoesNotDestroyEveryNodeOfPatroni(t *testing.T) {
 	for host, isDrilled := range map[string]bool{"db-1": false, "pg-1": true} {
 		t.Run(host, func(t *testing.T) {
 			p := newPlanApp(t)
-			writeInput(t, "c/db-1/etc/systemd/system/etcd.service", "[Service]\nExecStart=/usr/bin/etcd --data-dir /var/lib/etcd\n[Install]\nWantedBy=multi-user.target\n")
-			writeInput(t, "c/"+host+"/etc/patroni/config.yml", "{scope: orders, name: a, etcd3: {host: db-1}}\n")
-			writeInput(t, "c/cluster.yaml", "hosts: {db-1: {}}\nunits: [patroni]\n")
+			writeInput(t, "plan/c/db-1/etc/systemd/system/etcd.service", "[Service]\nExecStart=/usr/bin/etcd --data-dir /var/lib/etcd\n[Install]\nWantedBy=multi-user.target\n")
+			writeInput(t, "plan/c/"+host+"/etc/patroni/config.yml", "{scope: orders, name: a, etcd3: {host: db-1}}\n")
+			writeInput(t, "plan/c/cluster.yaml", "hosts: {db-1: {}}\nunits: [patroni]\n")
 			if isDrilled {
-				writeInput(t, "c/cluster.yaml", "hosts: {db-1: {}, pg-1: {units: [patroni]}}\n")
+				writeInput(t, "plan/c/cluster.yaml", "hosts: {db-1: {}, pg-1: {units: [patroni]}}\n")
 			}
-			p.call("init plan --cluster c", exitHeld)
+			p.call("init plan --cluster plan/c", exitHeld)
 
 			plan := fileText(t, "plan/firedrill.yaml")
 			p.same("whether the plan destroys every host", strings.Contains(plan, "victim: all "), fmt.Sprint(isDrilled))
