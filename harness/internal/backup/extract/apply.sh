@@ -55,9 +55,16 @@ case ${1--h} in -*)
 esac
 
 # etcdctl txn has no timeout, so it would wait forever for a wrong endpoint. A refusal shows that etcd answers, too.
-answer=$("$@" get --keys-only firedrill-probe 2>&1 </dev/null) || case $answer in
+answer=$("$@" get --keys-only --write-out=fields firedrill-probe 2>&1 </dev/null) || case $answer in
     *"etcdserver: permission denied"*) ;;
     *) fail "etcdctl cannot read from etcd: $answer" "check its endpoint, certificates and user" ;;
+esac
+
+# A terminal cuts lines of input at 4 KiB, and etcdctl would store the part of a value that arrives. It also adds carriage returns.
+cr=$(printf '\r')
+case $answer in *"\"More\" : false$cr"* | *"etcdserver: permission denied$cr"*)
+    fail "the command runs etcdctl in a terminal, which would cut long values" "remove its -t, or pass -T to ssh"
+    ;;
 esac
 
 for file in "$(dirname -- "$0")"/*.txn; do

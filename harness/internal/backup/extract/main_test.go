@@ -121,14 +121,20 @@ func (s *server) get(prefix string) map[string]record {
 	return records
 }
 
-// apply runs the script of an output directory with the real etcdctl.
-func (s *server) apply(dir string, flags ...string) (string, error) {
+// etcdctl returns the path of the real etcdctl.
+func (s *server) etcdctl() string {
 	s.t.Helper()
 	self, err := os.Executable()
 	must(s.t, err)
-	etcdctl := filepath.Join(s.t.TempDir(), "etcdctl")
-	must(s.t, os.Symlink(self, etcdctl))
-	out, err := exec.CommandContext(s.t.Context(), "sh", append([]string{filepath.Join(dir, applyFile), etcdctl, s.endpointFlag()}, flags...)...).CombinedOutput()
+	path := filepath.Join(s.t.TempDir(), "etcdctl")
+	must(s.t, os.Symlink(self, path))
+	return path
+}
+
+// apply runs the script of an output directory.
+func (s *server) apply(dir string, flags ...string) (string, error) {
+	s.t.Helper()
+	out, err := exec.CommandContext(s.t.Context(), "sh", append([]string{filepath.Join(dir, applyFile), s.etcdctl(), s.endpointFlag()}, flags...)...).CombinedOutput()
 	return string(out), err
 }
 

@@ -103,6 +103,16 @@ func TestApplyFailsUnlessEveryKeyExists(t *testing.T) {
 	}
 }
 
+func TestApplyRefusesATerminal(t *testing.T) {
+	const terminal = `cut -b -4095 | "$@" 2>&1 | awk '{ print $0 "\r" }'` // what `ssh -tt` does to the lines
+	s := startServer(t, "")
+	script := filepath.Join(extracted(t, Options{Backup: generated(t, 1, 6000), Prefixes: []string{"/app/"}}).Written, applyFile)
+	out, err := exec.Command("sh", script, "sh", "-c", terminal, "sh", s.etcdctl(), s.endpointFlag()).CombinedOutput()
+	if created := len(s.get("/app/")); err == nil || !strings.Contains(string(out), "in a terminal") || created > 0 {
+		t.Errorf("got %v, %q and %d keys, want a refusal and none", err, out, created)
+	}
+}
+
 func TestApplyNeedsOnlyThePrefixAndEndsWithoutEtcd(t *testing.T) {
 	s := startServer(t, "", "--bcrypt-cost=4")
 	for _, line := range []string{
