@@ -105,6 +105,12 @@ func (x *extraction) readNamespace(ctx context.Context, keys []*dataset.Key) (*n
 	return n, nil
 }
 
+// dropForeign forgets the objects that other clients of etcd, such as Calico, keep outside the API server's prefix. kubectl cannot
+// create them. Unreadable ones stay, because they may belong to another API server of the cluster, as in OpenShift.
+func (n *namespace) dropForeign(root string) {
+	maps.DeleteFunc(n.objects, func(key string, s *stored) bool { return s.problem == nil && !strings.HasPrefix(key, root+"/") })
+}
+
 // isClusterScoped reports whether a key is ROOT/RESOURCE/NAME or ROOT/GROUP/RESOURCE/NAME. A resource may have the name of the
 // namespace.
 func (n *namespace) isClusterScoped(key string) bool {

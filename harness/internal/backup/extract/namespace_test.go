@@ -58,11 +58,13 @@ func TestNamespaceSelectsAndLeavesOut(t *testing.T) {
 		"/k/configmaps/namespaces/shop": inJSON("ConfigMap", "namespaces", "shop", "", ""),
 		"/k/example.com/shop/global":    "k8s:enc:kms:v2:vault:data",
 		"/calico/shop/no-object":        "{}",
+		"/calico/endpoints/shop/gone":   inJSON("WorkloadEndpoint", "shop", "gone", "", ""),
+		"/calico/policies/shop/kept":    inJSON("NetworkPolicy", "shop", "kept", "", ""),
 	} {
 		s.put(key, value)
 	}
 	o := Options{Backup: s.save(), Namespace: "shop", Out: filepath.Join(t.TempDir(), "out")}
-	for _, prefix := range []string{"/k/configmaps/shop/going", "/k/configmaps/shop/lost", "/k/pods/", "/k/secrets/", "/openshift.io/"} {
+	for _, prefix := range []string{"/k/configmaps/shop/going", "/k/configmaps/shop/lost", "/k/pods/", "/k/secrets/", "/openshift.io/", "/calico/endpoints/"} {
 		s.deletePrefix(prefix)
 	}
 	s.put("/k/configmaps/shop/kept", inJSON("ConfigMap", "shop", "kept", `,"generation":2`, ""))
@@ -108,6 +110,10 @@ func TestNamespaceOfOneCluster(t *testing.T) {
 	}
 	if _, err := Run(t.Context(), Options{Backup: backup, Namespace: "sho"}); !errors.Is(err, ErrNotInBackup) {
 		t.Errorf("got %v, want an error for a namespace that is not there", err)
+	}
+	tooNarrow := Options{Backup: backup, Namespace: "shop", Prefixes: []string{"/b/configmaps/"}}
+	if _, err := Run(t.Context(), tooNarrow); !errors.Is(err, ErrNotInBackup) || !strings.Contains(err.Error(), "--etcd-prefix") {
+		t.Errorf("got %v, want an error that explains --prefix", err)
 	}
 	if got := listed(extracted(t, Options{Backup: backup, Namespace: "shop", Prefixes: []string{"/a/"}})); fmt.Sprint(got) != "[found Namespace/shop]" {
 		t.Errorf("got %q, want only the first cluster's namespace", got)

@@ -5,12 +5,14 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"path/filepath"
 	"reflect"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -33,9 +35,15 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) (err 
 	if c.is, err = x.readNamespace(ctx, x.now); err != nil {
 		return err
 	}
+	if c.was.self == nil && len(x.Prefixes) > 0 {
+		return hint.Add(fmt.Errorf("%w namespace %s under --prefix", ErrNotInBackup, x.Namespace),
+			"with --namespace, --prefix must be the API server's --etcd-prefix, such as /registry/")
+	}
 	if c.was.self == nil {
 		return notInBackup("namespace " + x.Namespace)
 	}
+	c.was.dropForeign(c.was.root)
+	c.is.dropForeign(c.was.root)
 	if c.was.self.isDeleting() {
 		x.warn("the namespace was already being deleted at the time of the backup, so an earlier backup may have more objects")
 	}

@@ -47,10 +47,10 @@ var scheme = sync.OnceValue(func() *runtime.Scheme {
 	return s
 })
 
-// ErrNoObject is the error for a value in none of the API server's formats.
-var ErrNoObject = errors.New("it is not an object of Kubernetes")
-
-var errUndecodable = errors.New("it cannot be decoded")
+var (
+	errNoObject    = errors.New("it is not an object of Kubernetes")
+	errUndecodable = errors.New("it cannot be decoded")
+)
 
 // Decode reads a decrypted value in protobuf, JSON or CBOR. For a type that is not linked, it returns an error together with the
 // object's metadata.
@@ -64,7 +64,7 @@ func Decode(value []byte) (*Object, error) {
 	}
 	o := new(Object)
 	if _, _, err := decoder.Decode(value, nil, &o.Unstructured); err != nil || o.GetName() == "" {
-		return nil, ErrNoObject
+		return nil, errNoObject
 	}
 	if o.GetAPIVersion() == definitionGroup+"/v1beta1" {
 		o.upgradeDefinition()
