@@ -35,7 +35,7 @@ list_backups() {
     elif [[ $key_prefix && $counts_keys && -z $has_keys ]]; then
         warn "None of these backups has a key that begins with $key_prefix. Check its spelling."
     fi
-    echo "Choose the newest backup from before the damage. To go back to it, run: ${0##*/} --roll-back BACKUP"
+    echo "Choose the newest backup from before the damage. Get keys from it with 'firedrill extract', or run: ${0##*/} --roll-back BACKUP"
 }
 
 # find_backups [DIRECTORY | FILE...] sets backups, with the newest first. The time in an archive's name outlasts a copy.
