@@ -70,7 +70,8 @@ func (x *extraction) openInPlace(ctx context.Context, path string) (s opened, ok
 	var verifier crew.Crew
 	var unverified error
 	verifier.Go(func() {
-		if _, unverified = dataset.Verify(ctx, path); unverified != nil {
+		_, unverified = dataset.Verify(ctx, path)
+		if unverified != nil {
 			cancel()
 		}
 	})
