@@ -212,7 +212,8 @@ try_patronictl() (
     pid=$(systemctl show -p MainPID "$unit")
     [[ ! -e $block ]] || { echo "$unit/failure $block blocks it. If you have given a recovery up, delete that file." && exit; }
     [[ $pid != *=0 ]] || { echo "$unit/failure $unit does not run, so its login cannot be tried" && exit; }
-    while read -rd '' pair; do [[ $pair != PATRONI_* ]] || export "${pair?}"; done <"/proc/${pid#*=}/environ"
-    cd "/proc/${pid#*=}/cwd" && output=$(eval "$list" 2>&1) ||
+    read -ra as_owner < <(stat -c 'setpriv --reuid %u --regid %g --clear-groups' "/proc/${pid#*=}") # in a container, root may not look
+    while read -rd '' pair; do [[ $pair != PATRONI_* ]] || export "${pair?}"; done < <("${as_owner[@]}" cat "/proc/${pid#*=}/environ")
+    cd "$("${as_owner[@]}" readlink "/proc/${pid#*=}/cwd")" && output=$(eval "$list" 2>&1) ||
         echo "$unit/failure '$list' fails: ${output##*$'\n'}. With passwords, etcd 3.4.42, 3.5.28, 3.6.9 and later need Patroni 4.1.1."
 )
