@@ -19,7 +19,7 @@ func (s *site) chooseTools() error {
 	}
 
 	s.Tool = etcdctl
-	if s.NewCluster {
+	if s.NewCluster || (s.Installs && s.SnapshotTool == "") { // the backup job verifies its snapshots
 		s.Tool = cmp.Or(s.SnapshotTool, candidates[0])
 	}
 	if host := s.hostWithout(etcdctl); host != "" && s.RecoversPatroni && !s.InPod {

@@ -100,6 +100,23 @@ func TestTheMembersTakeTurnsUnlessTheUserHasChosenASchedule(t *testing.T) {
 	}
 }
 
+func TestTheJobKnowsTheToolThatReadsASnapshot(t *testing.T) {
+	g := NewWithT(t)
+	add := func(tools string) (dir string, _ error) {
+		dir = cluster(t, files{"cluster.yaml": "etcd-version: 3.6.5\nsystem: {tools: [" + tools + "]}\n"})
+		set, err := setFor(drill.Options{Cluster: dir})
+		g.Expect(err).NotTo(HaveOccurred())
+		_, err = set.AddBackupJob()
+		return dir, err
+	}
+	dir, err := add("/usr/bin/etcdctl, /opt/etcdutl")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(bash(t, dir, "source "+jobFacts+`; echo "${!snapshot_tool}"`)).To(Equal("/opt/etcdutl\n"))
+
+	_, err = add("/usr/bin/etcdctl")
+	g.Expect(err).To(MatchError(ContainSubstring("a has no etcdutl")))
+}
+
 func TestUpdateSaysThatTheRetentionOfAReleasedJobChanges(t *testing.T) {
 	u, runbooks := withEarlierJob(t)
 	u.Expect(u.update(runbooks).Warnings).NotTo(ContainElement(ContainSubstring("keep_days")))
