@@ -107,15 +107,26 @@ var (
 // value.
 func (f file) isLiteral(s span) bool {
 	value := f.value(s)
-	if !f.inSingleQuotes(s) {
+	if !f.isVerbatim(s) {
 		value = placeholder.ReplaceAllString(value, "")
 	}
 	return s.kind == whole && letter.MatchString(value) && !publicValue.MatchString(f.value(s))
 }
 
-func (f file) inSingleQuotes(s span) bool {
+// isVerbatim reports whether nothing expands a span: it is in a shell's single quotes, or is a password in Patroni's settings.
+func (f file) isVerbatim(s span) bool {
 	before := f.before(s)
+	if strings.HasSuffix(strings.TrimRight(before, `"': `), "password") && f.isPatronis() {
+		return true
+	}
 	return strings.HasSuffix(before, "='") && strings.Count(before, `"`)%2 == 0
+}
+
+// isPatronis reports whether the file has Patroni's settings, by its name or by a key at its top level.
+func (f file) isPatronis() bool {
+	hasKey := func(key string) bool { return strings.HasPrefix(f.text, key) || strings.Contains(f.text, "\n"+key) }
+	return f.language == data &&
+		(strings.HasSuffix(f.path, "patroni.dynamic.json") || slices.ContainsFunc([]string{"etcd3:", "restapi:", "postgresql:", "bootstrap:"}, hasKey))
 }
 
 // mayReplace reports whether the file still works if a span is replaced.
@@ -130,7 +141,7 @@ func (f file) isValue(s span) bool {
 	switch {
 	case !f.isLiteral(s), notAValue.MatchString(value), otherColon.MatchString(before):
 		return false
-	case substituted.MatchString(value) && !f.inSingleQuotes(s):
+	case substituted.MatchString(value) && !f.isVerbatim(s):
 		return false
 	case f.language == shell:
 		return !f.mayBeEmbeddedCode(s) && !f.namesSecretObject(s)

@@ -69,7 +69,7 @@ var (
 		// Keys in JSON, Python and YAML. Words such as "Password:" and "PASS:" are excluded, because they usually start
 		// messages.
 		{[]string{`":`, `':`, ` :`}, none, lazyregexp.New(`["']([\w-]+)\\?["'] ?: *()\\?["']`)},
-		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+):[ \t]+()`)},
+		{[]string{": "}, none, lazyregexp.New(`(?m)^[ \t-]*([a-z][\w-]*|[A-Z]+_\w+) *:[ \t]+()`)},
 		{[]string{"PASSWORD: "}, whole, lazyregexp.New(`(?m)^[ \t]+PASSWORD: +()`)},
 		// `etcdctl user add`, in which both subcommands may be abbreviated.
 		{[]string{":"}, login, lazyregexp.New(`\b(?:user|use|us|u)` + gap + flags + `[\\"'\x00]*(?:add|ad|a)` + gap + flags + `()[\\"'\x00]*` + userName)},
@@ -111,7 +111,7 @@ var (
 		{[]string{`value:`, `value":`}, none, lazyregexp.New(`\bname"?: *["']?(\w+)["']?,?\s+"?value"?: *(` + quotedValue + `|[|>][+-]?\n.*|[^\n}]*)`)},
 	}
 	// lineSetting is like settings, for files other than scripts. There a value ends with its line, unless a command follows.
-	lineSetting = rule{[]string{"=", ": "}, none, lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +|: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)}
+	lineSetting = rule{[]string{"=", ": "}, none, lazyregexp.New(`(?m)^[ \t#]*(\w[\w-]*)(?:=| += +| *: +)([|>][+-]?\n.*|[^"'\n](?:\\\n|.)*)`)}
 	// flowSetting is like lineSetting, for a mapping of YAML on one line.
 	flowSetting = rule{[]string{": "}, none, lazyregexp.New(`[{,] *(\w+_\w+|[a-z]+): +("(?:\\.|[^"\\\n])*"|(?:'[^'\n]*')+|[^{},"'\n]*[^{},"'\s])`)}
 	hasCommand  = lazyregexp.New(`^\S+ .*(\s--?[a-zA-Z]|\s["']?[$/]\w|\s[|>])|; *export `)
