@@ -33,6 +33,14 @@ type Certificate struct {
 	IsAssumed  bool   `yaml:"-"`                 // cluster.yaml does not describe it
 }
 
+// PatroniCA is where a drill puts its CA for a Patroni that TrustsSystemCAs.
+const PatroniCA = "/etc/ssl/firedrill-patroni/ca.crt"
+
+// TrustsSystemCAs reports whether Patroni verifies etcd's certificate without cacert.
+func (p PatroniNode) TrustsSystemCAs() bool {
+	return p.TLS.CA == "" && strings.HasPrefix(cmp.Or(p.Endpoints...), "https:")
+}
+
 // Files returns the certificate's paths.
 func (c Certificate) Files() harness.TLSFiles {
 	return harness.TLSFiles{CA: c.CA, ClientCert: c.Cert, ClientKey: c.Key}
@@ -81,6 +89,9 @@ func assignCertificates(members, others []*Member, given settings) {
 		patronis := m.PatroniNodes()
 		for _, p := range patronis {
 			m.assumeCertificate(p.TLS, given)
+			if p.TrustsSystemCAs() {
+				m.assumeCertificate(harness.TLSFiles{CA: PatroniCA}, given)
+			}
 		}
 		isOther := slices.Contains(others, m)
 		for _, entry := range given.Clients {

@@ -81,7 +81,7 @@ func TestATestDatabaseKeepsOnlyWhatDecidesARecovery(t *testing.T) {
 
 func TestATestDatabaseUsesTheMembersInsteadOfALoadBalancer(t *testing.T) {
 	files := filesOf(t, patroniHost("a", patroniStart, "etcd3: {url: 'https://u:p@lb'}"), etcdMember)
-	wantText(t, files["/etc/db.yml"], []string{"- kv:2379", "protocol: https", "username: u\n", "password: p\n"}, []string{"lb"})
+	wantText(t, files["/etc/db.yml"], []string{"- kv:2379", "protocol: https", "username: u\n", "password: p\n", "cacert: " + layout.PatroniCA}, []string{"lb"})
 }
 
 func TestATestDatabaseGetsAFileIfTheUnitHasOnlyVariables(t *testing.T) {

@@ -51,6 +51,9 @@ func testSettings(p layout.PatroniNode, machines []layout.Member) map[string]any
 			settings[key] = &yaml.Node{Kind: yaml.ScalarNode, Value: value} // it may be a number or a boolean
 		}
 	}
+	if p.TrustsSystemCAs() {
+		settings["etcd3.cacert"] = layout.PatroniCA
+	}
 	useMembers(settings, p, machines)
 	return settings
 }

@@ -98,10 +98,6 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 	if len(p.Endpoints) == 0 {
 		return
 	}
-	if strings.HasPrefix(p.Endpoints[0], "https:") && (files.CA == "" || files.ClientCert == "") {
-		n.doubt("the login of %s to etcd was not tried, because it lacks a CA or a client certificate", p.Unit)
-		return
-	}
 	r := askAuth
 	to := connection{files: files}
 	secret := n.passwordOf(p)
@@ -119,7 +115,7 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 			break
 		}
 	}
-	endsHandshake := refusesCertificate(err)
+	endsHandshake := strings.HasPrefix(to.url, "https:") && refusesCertificate(err)
 	if c := n.certificateWith(files.ClientKey); c != nil && (err == nil || endsHandshake) {
 		c.Refused = endsHandshake
 	}

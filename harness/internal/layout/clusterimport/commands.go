@@ -16,8 +16,9 @@ type command struct {
 }
 
 const (
-	curl       = "curl -q -sS -g -m 5 --noproxy '*'"
-	tlsOptions = " --cacert <CA> --cert <CERT> --key <KEY>"
+	curl               = "curl -q -sS -g -m 5 --noproxy '*'"
+	caOption           = " --cacert <CA>"
+	certificateOptions = " --cert <CERT> --key <KEY>"
 	// etcdctl gets no variable of the node, and its login from the standard input, where ps does not show it.
 	etcdctl      = `env -i /bin/sh -c 'IFS= read -r ETCDCTL_USER; export ETCDCTL_USER; exec "$@"' sh <ETCDCTL>`
 	peersPurpose = "the names of all members, from the peer port, if the client port refuses"
@@ -106,7 +107,10 @@ func byEtcdctl(subcommand, purpose string) request {
 }
 
 func newRequest(program, arguments, purpose string) request {
-	return request{command{program + arguments, purpose, false}, command{program + tlsOptions + arguments, purpose + ", with TLS", true}}
+	return request{
+		command{program + arguments, purpose, false},
+		command{program + caOption + certificateOptions + arguments, purpose + ", with TLS", true},
+	}
 }
 
 // with returns the line with a value for each placeholder.
@@ -139,6 +143,7 @@ func plan(targets []target, lastStep string) string {
 	}
 	list("It would run only the following commands there. Each <NAME> comes from earlier output; --verbose shows the values.", false)
 	list("These commands are retried with `sudo -n` if permission is denied:", true)
+	text.WriteString("\nA request to etcd omits --cacert, or --cert and --key, if the client has no such file.\n")
 	fmt.Fprintf(&text, "\nEach command is wrapped in this shell line, which marks the end of its output:\n\n  %s\n", framed("<COMMAND>", "<MARK>"))
 	fmt.Fprintf(&text, "Then firedrill would %s. Nothing was run or written.\n", lastStep)
 	return text.String()

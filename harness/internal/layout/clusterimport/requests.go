@@ -40,7 +40,7 @@ func hasStatus(err error, statuses ...string) bool {
 // isUnreachable reports whether curl is missing, or could not connect. Another certificate would not help.
 func isUnreachable(err error) bool { return hasStatus(err, "6", "7", "28", "127") }
 
-// send returns the output of a request.
+// send returns the output of a request. It omits the options for the files that the client does not have.
 func (n *node) send(r request, to connection) (string, error) {
 	u, err := url.Parse(to.url)
 	if err != nil || u.Host == "" {
@@ -50,7 +50,16 @@ func (n *node) send(r request, to connection) (string, error) {
 	values := items(to.etcdctl)
 	if u.Scheme != "http" {
 		c = r.withTLS
-		values = append(values, to.files.CA, to.files.ClientCert, to.files.ClientKey)
+		if to.files.CA == "" {
+			c.line = strings.Replace(c.line, caOption, "", 1)
+		} else {
+			values = append(values, to.files.CA)
+		}
+		if to.files.ClientCert == "" {
+			c.line = strings.Replace(c.line, certificateOptions, "", 1)
+		} else {
+			values = append(values, to.files.ClientCert, cmp.Or(to.files.ClientKey, to.files.ClientCert))
+		}
 	}
 	a, _ := n.shell.tryWithSecret(to.secret, c, append(values, u.Scheme+"://"+u.Host)...)
 	if a.ok() {
