@@ -84,6 +84,13 @@ func TestPatroniGetsItsCertificateAndItsUser(t *testing.T) {
 	}
 }
 
+func TestPatroniWithoutCacertGetsTheDrillsCA(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, memberWithTLS+"-- pg/etc/patroni/config.yml --\n{scope: orders, name: pg, etcd3: {host: db, protocol: https}}\n"+
+		"-- cluster.yaml --\nhosts: {pg: {etcd: false, units: [patroni]}}\n")
+	NewWithT(t).Expect(load(t, "c", 0).Others[0].Certificates).To(ConsistOf(Certificate{CA: PatroniCA, IsAssumed: true}))
+}
+
 func TestAnEditedPasswordDoesNotLockOutAnImportedPatroni(t *testing.T) {
 	for user, want := range map[string]string{"patroni": "REDACTED", "root": "made-up"} {
 		t.Chdir(t.TempDir())
@@ -93,6 +100,7 @@ func TestAnEditedPasswordDoesNotLockOutAnImportedPatroni(t *testing.T) {
 
 		g := NewWithT(t)
 		g.Expect(c.Auth.Users()).To(HaveKeyWithValue(user, want))
+		g.Expect(c.Auth.Confined).To(BeEmpty(), "a user in passwords has the role root")
 		g.Expect(strings.Contains(strings.Join(c.Notes, "\n"), "etcd will refuse Patroni on pg")).To(Equal(user == "root"))
 	}
 }

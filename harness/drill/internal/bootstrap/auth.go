@@ -67,13 +67,8 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 		}
 	}
 	for _, do := range []func() error{
-		func() error { return addAdmins(ctx, to, admins) },
-		func() error { _, err := to.RoleAdd(ctx, appUser); return err },
-		func() error {
-			all := clientv3.PermissionType(clientv3.PermReadWrite)
-			_, err := to.RoleGrantPermission(ctx, appUser, prefix, clientv3.GetPrefixRangeEnd(prefix), all)
-			return err
-		},
+		func() error { return addUsers(ctx, to, admins, c.Site.Cluster.Confined) },
+		func() error { return addRole(ctx, to, appUser, prefix) },
 		func() error { _, err := to.UserAdd(ctx, appUser, c.app.user.Password); return err },
 		func() error { _, err := to.UserGrantRole(ctx, appUser, appUser); return err },
 		func() error { _, err := to.AuthEnable(ctx); return err },
@@ -87,14 +82,35 @@ func (c *Cluster) authenticate(ctx context.Context) error {
 	return nil
 }
 
-// addAdmins adds users with the role root.
-func addAdmins(ctx context.Context, c *clientv3.Client, passwords map[string]string) error {
+// addUsers adds users with the role root, or with a role for their prefixes in confined.
+func addUsers(ctx context.Context, c *clientv3.Client, passwords map[string]string, confined map[string][]string) error {
 	for user, password := range passwords {
 		if err := addUser(ctx, c, user, password); err != nil {
 			return fmt.Errorf("add the user %s: %w", user, err)
 		}
-		if _, err := c.UserGrantRole(ctx, user, site.Root); err != nil {
-			return fmt.Errorf("grant %s the root role: %w", user, err)
+		role := site.Root
+		if prefixes := confined[user]; len(prefixes) > 0 {
+			role = "firedrill-keys-of-" + user // an entrypoint may have created one with the user's name
+			if err := addRole(ctx, c, role, prefixes...); err != nil {
+				return fmt.Errorf("add the role %s: %w", role, err)
+			}
+		}
+		if _, err := c.UserGrantRole(ctx, user, role); err != nil {
+			return fmt.Errorf("grant %s the role %s: %w", user, role, err)
+		}
+	}
+	return nil
+}
+
+// addRole adds a role that may read and write the keys with these prefixes.
+func addRole(ctx context.Context, c *clientv3.Client, role string, prefixes ...string) error {
+	if _, err := c.RoleAdd(ctx, role); err != nil {
+		return err
+	}
+	for _, prefix := range prefixes {
+		all := clientv3.PermissionType(clientv3.PermReadWrite)
+		if _, err := c.RoleGrantPermission(ctx, role, prefix, clientv3.GetPrefixRangeEnd(prefix), all); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -56,11 +56,14 @@ type Cluster struct {
 	Initial   []string          // names of its hosts
 	Others    []string          // names of the hosts without etcd
 	Renamed   map[string]string // the machines with new names, by the lost hosts whose places they take
-	Admins    map[string]string // with Given.Auth: further users with the role root, and their passwords, if they have any
+	Admins    map[string]string // with Given.Auth: further users, and their passwords, if they have any
 	Args      []string          // additional flags for etcd, without dashes
 	Faultable harness.Faultable // the parts of each host that support fault injection
 	Pace      pace.Pace         // the members' timing settings
 	Keep      bool              // the hosts run on if the harness dies
+
+	// Confined has the prefixes of those Admins that get only these keys. The others get the role root.
+	Confined map[string][]string
 
 	KeyOwners  observe.KeyOwners
 	ShortNames layout.ShortNames // nil unless the hosts are system containers

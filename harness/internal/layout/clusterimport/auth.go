@@ -167,16 +167,11 @@ func (h hostComparison) compareLogins() {
 // redactedLogin matches an etcdctl login in a copied file, and captures the user.
 var redactedLogin = lazyregexp.New(`(?:ETCDCTL_USER=|--user[= ])["']?([\w.-]+):` + password.Redacted)
 
-// passwords returns the etcd users for cluster.yaml: root, Patroni's, and the users in the copied files. Each gets the placeholder
+// passwords returns the etcd users for cluster.yaml: root, and the users in the copied files. Each gets the placeholder
 // password that replaced the real one in those files.
 func passwords(nodes []*node) map[string]string {
 	users := map[string]string{"root": password.Redacted}
 	for _, n := range nodes {
-		for _, p := range n.patronis {
-			if p.EtcdUser != "" {
-				users[p.EtcdUser] = password.Redacted
-			}
-		}
 		for _, f := range n.survey.Files() {
 			for _, found := range redactedLogin.FindAllSubmatch(f.Content, -1) {
 				users[string(found[1])] = password.Redacted

@@ -162,7 +162,7 @@ func TestPatronisCertificateIsRecordedWithWhatEtcdThinksOfIt(t *testing.T) {
 	text, c := importBoth(t)
 	wantIn(t, text, "b: the login of patroni.service to etcd works")
 	g.Expect(c.Others[0].Certificates).To(ConsistOf(want))
-	g.Expect(c.Auth.Passwords).To(HaveKey("patroni"))
+	g.Expect(c.Auth.Confined).To(Equal(map[string][]string{"patroni": {"/service/"}}))
 
 	const (
 		changed = "b: the certificates of applications and jobs: "
@@ -186,6 +186,18 @@ func TestPatronisCertificateIsRecordedWithWhatEtcdThinksOfIt(t *testing.T) {
 	want.Refused = true
 	g.Expect(c.Others[0].Certificates).To(ConsistOf(want))
 	g.Expect(c.SuspectLines()).To(BeEmpty())
+}
+
+func TestPatronisLoginIsTriedWithoutACertificate(t *testing.T) {
+	startSecuredEtcd(t)
+	edit(t, "b/etc/patroni/config.yml", "  cert: /pki/app.crt\n  key: /pki/app.key\n", "")
+	text, _ := importBoth(t)
+	wantIn(t, text, "etcd refuses the login of patroni.service: curl: (") // this etcd requires one
+	wantIn(t, content("arguments"), "--cacert /pki/ca.crt -d @- https://")
+
+	edit(t, "b/etc/patroni/config.yml", "  cacert: /pki/ca.crt\n", "")
+	text, _ = importBoth(t)
+	wantIn(t, text, "could not try the login of patroni.service to etcd: curl: (60)") // no password goes to an unknown server
 }
 
 func TestWithoutTheGatewayEtcdctlTellsAndFailuresShowTheirErrors(t *testing.T) {

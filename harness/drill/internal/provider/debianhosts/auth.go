@@ -29,6 +29,7 @@ func (p *Provider) chooseAdmins() {
 	maps.Copy(admins, p.layout.Auth.Users())
 	admins[site.OwnUser] = rand.Text()
 	p.site.Cluster.Admins = admins
+	p.site.Cluster.Confined = p.layout.Auth.Confined
 	p.maskAdmins()
 }
 
