@@ -68,8 +68,7 @@ require_all_files() {
 list_files() {
     local file units
     read -ra units <<<"$(systemctl show --property OnFailure,OnSuccess etcd-backup.service ${unit:+"$unit"} | cut -sd = -f 2 | tr '\n' ' ')"
-    units+=(etcd-backup.service etcd-backup.timer)
-    mapfile -t units < <(list_unit_files "${units[@]/#//etc/systemd/system/}")
+    mapfile -t units < <(list_unit_files /etc/systemd/system/etcd-backup.{service,timer} "${units[@]/#//etc/systemd/system/}")
     printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}" "${units[@]}"
     printf '%s\n' /opt/etcd-backup/{backup.sh,facts.bash} /etc/etcd-backup.{conf,env}
     for file in "${required_files[@]}"; do

@@ -6,7 +6,7 @@ stop_targets() {
     unfinished="The replacement is unfinished."
     for host in "${others[@]}"; do is_among "$host" "${targets[@]}" || rest+=("$host"); done
     step "${rest[*]}" enter_phase replacing
-    stop_members "${joining[*]}" stopping "staying_ids=${staying[*]}"
+    stop_members "${joining[*]}" stopping "staying_ids=${staying[*]}" clients= # a restore may have been finished without these hosts
 }
 
 remove_members() {

@@ -51,7 +51,7 @@ func (s *site) declarePatroni() []string {
 		array("patroni_nodes", keys),
 		declare("patroni_host", func(node layout.PatroniNode) string { return node.Hostname }),
 		declare("patroni_unit", func(node layout.PatroniNode) string { return node.Unit }),
-		declare("patroni_data_dir", func(node layout.PatroniNode) string { return node.Settings["postgresql.data_dir"] }),
+		declare("patroni_data_dir", layout.PatroniNode.DataDir),
 		declare("patroni_list", listCommand),
 	}
 }

@@ -105,6 +105,27 @@ func TestPatronisLoginIsTriedBeforeItIsStopped(t *testing.T) {
 	})
 }
 
+func TestPatronisDataDirectoryIsAbsolute(t *testing.T) {
+	dir := cluster(t, files{
+		"cluster.yaml":                         "hosts: {p: {etcd: false, units: [patroni]}}",
+		"p/etc/systemd/system/patroni.service": "[Service]\nWorkingDirectory=/srv\nExecStart=/usr/bin/patroni /etc/patroni/config.yml\n",
+		"p/etc/patroni/config.yml":             "{scope: shop, name: p, etcd3: {host: a}, postgresql: {data_dir: data/pg}}",
+	})
+	expectCalls(t, generate(t, dir, "data-lost"), "", map[string]string{`echo "${patroni_data_dir[@]}"`: "^/srv/data/pg\n$"})
+}
+
+// A host that has failed during a restore keeps its record, although the restore was finished without it.
+func TestReplacingAMemberRecoversPatroniOnlyAfterAnUnfinishedRestore(t *testing.T) {
+	const prepare = `has a serving; has b serving; has c stopped record_clients=stopped
+		contact=a others=(a b) targets=(c) joining=(c) staying=(a1 a2) verified=(a b c)
+		step() { for host in $1; do for pair; do [[ $pair != clients=* ]] || seen[$host,record_clients]=${pair#*=}; done; done; }
+		recover_patroni() { echo recovered Patroni; }`
+	expectCalls(t, generate(t, withPatroni(t, ""), "member-lost"), prepare, map[string]string{
+		"stop_targets; finish":                                 "^Stopping etcd on c.\n$",
+		"seen[a,record_clients]=stopped; stop_targets; finish": "recovered Patroni",
+	})
+}
+
 func TestKeysOfAnUndeclaredPatroniStopARecovery(t *testing.T) {
 	dir := t.TempDir()
 	s := newStore(t)
