@@ -20,7 +20,7 @@ reach_patroni() {
         ! is_among "$host" "${node_hosts[@]}" || continue
         node_hosts+=("$host")
         [[ ${login[$host,works]:-} ]] || connect "$host"
-        [[ ${login[$host,works]:-} ]] || problems+=("$host runs Patroni and may have the newest rows, but does not answer (${seen[$host,ssh_error]:-${seen[$host,problems]%$'\n'}}). If it is lost, add: --without $host")
+        [[ ${login[$host,works]:-} ]] || problems+=("$host runs Patroni and may have the newest rows, but does not answer (${seen[$host,ssh_error]:-$(printf %s "${seen[$host,problems]:-ssh has failed}")}). If it is lost, add: --without $host")
     done
 }
 

@@ -83,6 +83,7 @@ func TestAHostOfPatroniIsLeftOutOnlyByName(t *testing.T) {
 	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
 		"down=; choose":                        "^inspect_node on c p q\n",
 		"down=q; choose":                       "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
+		"connect() { :; }; down=; choose":      "^PROBLEM: c runs Patroni.*ssh has failed.*exit status 1$",
 		"down=c; choose":                       "^PROBLEM: c runs Patroni.*exit status 1$",
 		"down=q without=(q); choose":           "^asked for fenced\ninspect_node on c p\n",
 		"down= auth=password; choose":          "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
