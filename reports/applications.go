@@ -17,7 +17,8 @@ type Application struct {
 	Outage     int64 `json:"outage_ms,omitempty"`
 	Unseen     int64 `json:"unseen_ms,omitempty"`
 	OutageOpen bool  `json:"outage_open,omitempty"` // the application was not confirmed to work after the recovery
-	// OutageOwn is the harness overhead in Outage. Delay is the most that other load and the recording of a runbook may have added.
+	// OutageOwn is the harness overhead in Outage. Delay is the most that other load, the recording of a runbook and a slow
+	// check may have added.
 	OutageOwn int64 `json:"outage_own_ms,omitempty"`
 	Delay     int64 `json:"delay_ms,omitempty"`
 	// Records is nil if the application has no write and list commands.

@@ -136,7 +136,8 @@ func TestEveryCheckHasAControl(t *testing.T) {
 		bySetup := c == check.SetupSurvivesReboot{}         // see blameCases
 		byLostJob := c == check.BackupJobRemains{}          // see shownCases
 		byLostFiles := c == check.KubernetesFilesRestored{} // see totalLossCases
-		if onNodes || byJob || byLostJob || byLostFiles || byLostHosts || bySetup || slices.Contains(applicationChecks, c.Name()) || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
+		byApplication := slices.Contains(applicationChecks, c.Name()) || c == check.ApplicationsUnchanged{} || c == check.RecordsKept{}
+		if onNodes || byJob || byLostJob || byLostFiles || byLostHosts || bySetup || byApplication || slices.Contains(luckHazards, c.Name()) || slices.Contains(check.OfKubernetes(), c) || c.Name() == shortRestore.catches {
 			continue
 		}
 		byRunbook := slices.ContainsFunc(runbooks.Slips(), func(r runbooks.Runbook) bool { return r.Catches == c.Name() })

@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -35,6 +36,14 @@ func was(status harness.ApplicationStatus, took time.Duration) func(*harness.Evi
 		ev.Applications[0].States = []harness.ApplicationState{
 			{Status: harness.ApplicationUp}, {At: beganAt, Status: status}, {At: beganAt + took, Status: harness.ApplicationUp},
 		}
+	}
+}
+
+// lastFailed adds the last failed check of the outage that was has added. It begins after a time from the start of the procedure.
+func lastFailed(after time.Duration) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		app := &ev.Applications[0]
+		app.States = slices.Insert(app.States, 2, harness.ApplicationState{At: beganAt + after, Status: harness.ApplicationDown})
 	}
 }
 
@@ -81,6 +90,8 @@ func applicationCases() []judged {
 
 		{withApplications, "an application is back in time", normal(up(recovered), was(harness.ApplicationDown, 9*time.Second)), harness.Held},
 		{withApplications, "an application is back too late", normal(up(recovered), slow), harness.Violated},
+		{withApplications, "it is late by a check that hangs", normal(up(recovered), slow, lastFailed(9*time.Second)), harness.Inconclusive},
+		{withApplications, "it is late by more than its last check", normal(up(recovered), slow, lastFailed(19*time.Second)), harness.Violated},
 		{withApplications, "it is late by a stall", normal(up(recovered), slow, standstill(10*time.Second, 11*time.Second)), harness.Inconclusive},
 		{withApplications, "it is late by the pause of a game day", normal(up(recovered), slow, pausedBetween(5*time.Second, 17*time.Second)), harness.Held},
 		{withApplications, "it was not checked for a short time", normal(up(recovered), was(harness.ApplicationUnseen, 9*time.Second)), harness.Held},

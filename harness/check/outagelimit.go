@@ -37,6 +37,7 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 	return judgeOutage(ev, func(probes outage.Service) harness.Result {
 		d, load := c.downtime(ev, probes.Gaps)
 		gaps := probes.Gaps
+		var betweenChecks time.Duration
 		if c.Applications {
 			for _, app := range ev.Applications {
 				d.Applications = append(d.Applications, c.downtimeOf(ev, app))
@@ -48,6 +49,7 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 			subject = "the application " + app.Name
 			gaps = outage.OfApplication(ev, app, harness.ApplicationDown)
 			_, load = c.downtime(ev, gaps)
+			betweenChecks = outage.BetweenChecks(ev, app)
 		}
 
 		down := words.Seconds(d.Counted())
@@ -70,6 +72,8 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 			return notSeen("%s, but it was not seen to work again", detail)
 		case d.Counted() <= c.Limit:
 			return notSeen("%s, but it could not be checked for another %s; run its check on a host that no disaster affects", detail, words.Seconds(d.Unseen))
+		case betweenChecks > max(load.Lost+load.Slowed, recordingIn(ev, gaps...)) && load.Untimed == "":
+			return notSeen("%s, perhaps because its check took up to %s to notice its return; shorten the timeouts of its commands", detail, words.Seconds(betweenChecks))
 		}
 		if recording := recordingIn(ev, gaps...); recording > load.Lost+load.Slowed && load.Untimed == "" {
 			return notSeen("%s, perhaps because recording the runbook's commands took up to %s", detail, words.Seconds(recording))
@@ -82,6 +86,7 @@ func (c OutageWithinLimit) Judge(ev *harness.Evidence) harness.Result {
 func (c OutageWithinLimit) downtimeOf(ev *harness.Evidence, app harness.ApplicationRecord) outage.Downtime {
 	d, _ := c.downtime(ev, outage.OfApplication(ev, app, harness.ApplicationDown))
 	d.Application = app.Name
+	d.Delay += outage.BetweenChecks(ev, app)
 	for _, unseen := range outage.OfApplication(ev, app, harness.ApplicationUnseen) {
 		d.Unseen += unseen.Length()
 	}
@@ -95,6 +100,11 @@ func (c OutageWithinLimit) downtimeOf(ev *harness.Evidence, app harness.Applicat
 func DelayInOutage(ev *harness.Evidence, gaps []outage.Silence) time.Duration {
 	d, _ := OutageWithinLimit{WithoutOwnTime: true}.downtime(ev, gaps)
 	return d.Delay
+}
+
+// DelayInOutageOf is DelayInOutage for a declared application. It includes the time that the check took to notice its return.
+func DelayInOutageOf(ev *harness.Evidence, app harness.ApplicationRecord) time.Duration {
+	return OutageWithinLimit{WithoutOwnTime: true}.downtimeOf(ev, app).Delay
 }
 
 // downtime sums the gaps, and returns the load during them. If a stall was long enough to cause an election, the time for that

@@ -21,6 +21,8 @@ type application interface {
 	confirm(context.Context) error
 	// change modifies the application's state between the last backup and the fault.
 	change(context.Context) error
+	// confirmChanges checks the application again, once all applications have been changed.
+	confirmChanges(context.Context) error
 	// struck is called when the fault is injected.
 	struck()
 	// finishRecovery lets the last steps of the recovery take effect, before etcd settles.
@@ -58,6 +60,14 @@ func (d *drill) eachApplication(method func(application, context.Context) error)
 	return func(ctx context.Context) error {
 		return crew.Do(d.applications, func(app application) error { return method(app, ctx) })
 	}
+}
+
+// changeApplications changes all applications before it confirms any, because the change of one may affect another.
+func (d *drill) changeApplications(ctx context.Context) error {
+	if err := d.eachApplication(application.change)(ctx); err != nil {
+		return err
+	}
+	return d.eachApplication(application.confirmChanges)(ctx)
 }
 
 // recordApplicationsAfter checks the applications again after the restart test, if etcd survived it.

@@ -83,19 +83,28 @@ func (a *declaredApplication) verify(ctx context.Context, lease time.Duration) e
 	return ctx.Err()
 }
 
-// change runs the user's before-strike command, and then checks the application. This also lets the application see the
-// revisions that openRevisionGap wrote. A sweep skips this step, because its duration would count against the backup policy.
+// change runs the user's before-strike command. A sweep skips this step and the next, because their duration would count against
+// the backup policy.
 func (a *declaredApplication) change(ctx context.Context) error {
 	if a.drill.runsCheck(check.LossWithinPolicy{}) {
 		return nil
 	}
 	a.probe.Disturbed() // the command of another application may change this one too
 	if a.declared.BeforeStrike == "" {
-		return a.verify(ctx, 0)
+		return nil
 	}
 	if problem := a.probe.RunBeforeStrike(ctx, a.drill.scenario.Name); problem != "" {
 		a.recordUnseen(harness.BeforeStrike, problem)
 		return errApplicationDown
+	}
+	return nil
+}
+
+// confirmChanges notes the output that the recovery must keep. It also lets the application see the revisions that
+// openRevisionGap wrote.
+func (a *declaredApplication) confirmChanges(ctx context.Context) error {
+	if a.drill.runsCheck(check.LossWithinPolicy{}) {
+		return nil
 	}
 	return a.verify(ctx, 0)
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	. "github.com/onsi/gomega"
@@ -18,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site/sitetest"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // leasedKey is an etcd whose only key has a lease of 50 s.
@@ -89,6 +91,36 @@ func TestAnApplicationIsWatchedUntilItsLeaseHasEnded(t *testing.T) {
 	g.Expect(app.confirm(beginWait())).To(MatchError(context.Canceled))
 	g.Expect(app.recordPowerCuts(beginWait())).To(Succeed())
 	g.Expect(watching).To(HaveExactElements(HavePrefix("watching orders for"), HavePrefix("watching orders for 50 s")))
+}
+
+func TestAnOutputIsComparedWithTheOneAfterEveryApplicationsChange(t *testing.T) {
+	s := sitetest.Build(t, 0, sitetest.New("m1"))
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		d := &drill{site: s.Site, recorder: &record.Recorder{}}
+		g.Expect(d.recorder.Open(t.TempDir(), "test", time.Now(), nil)).To(Succeed())
+		t.Cleanup(func() { d.recorder.Close() })
+
+		const switchover = 10 * time.Second
+		shell := func(ctx context.Context, command string, _ time.Duration) (harness.Output, error) {
+			switch {
+			case strings.HasSuffix(command, "switch-over"):
+				return harness.Output{}, wait.For(ctx, switchover)
+			case d.recorder.Now() < switchover:
+				return harness.Output{Stdout: "pg-1"}, nil
+			}
+			return harness.Output{Stdout: "pg-2"}, nil
+		}
+		for _, app := range []layout.Application{{Name: "database", BeforeStrike: "switch-over"}, {Name: "shop"}} {
+			probe := appcheck.New(app, d.recorder, shell, nil)
+			probe.Begin()
+			go probe.Run(t.Context())
+			d.applications = append(d.applications, &declaredApplication{drill: d, declared: app, probe: probe})
+		}
+
+		g.Expect(d.changeApplications(t.Context())).To(Succeed())
+		g.Expect(d.recorder.Evidence().Applications).To(HaveEach(HaveField("Waits", ConsistOf(HaveField("Text", "pg-2")))))
+	})
 }
 
 func TestApplicationsAddTheirChecksAndFallUnderTheRTO(t *testing.T) {

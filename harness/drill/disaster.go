@@ -153,7 +153,7 @@ func (d *drill) awaitStrike(ctx context.Context) error {
 	if err != nil || !ready {
 		return err
 	}
-	return d.eachApplication(application.change)(ctx)
+	return d.changeApplications(ctx)
 }
 
 // awaitStrikeMoment waits until the newest backup has the age that the scenario or the seed determines. Without backups, it

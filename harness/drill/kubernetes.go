@@ -64,6 +64,8 @@ func (k *kubernetesApplication) change(ctx context.Context) error {
 	return k.withheld(wait.Within(ctx, k.drill.site.Limit(kubernetesChanges), k.observers.Change))
 }
 
+func (*kubernetesApplication) confirmChanges(context.Context) error { return nil }
+
 func (k *kubernetesApplication) struck() { k.observers.Struck() }
 
 // finishRecovery waits for the kubelets.

@@ -33,6 +33,9 @@ func applicationHasOldToken(d *drill) *mistake {
 		return nil
 	}
 	journals := lists.Filter(d.Journals, func(j harness.Journal) bool { return j.Stage == harness.AfterRecovery })
+	if complaining := lists.Filter(journals, func(j harness.Journal) bool { return j.LastError != "" }); len(complaining) > 0 {
+		journals = complaining // the other units may not use etcd at all
+	}
 	unrestarted := lists.Filter(journals, func(j harness.Journal) bool { return j.Unrestarted })
 	if len(journals) > 0 && len(unrestarted) == 0 {
 		return nil

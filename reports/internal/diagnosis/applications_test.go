@@ -8,7 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 )
 
-func TestAnOldTokenIsNotBlamedOnceEveryUnitWasRestarted(t *testing.T) {
+func TestAnOldTokenIsNotBlamedOnceTheFailingUnitsWereRestarted(t *testing.T) {
 	g := NewWithT(t)
 	down := harness.ApplicationWait{Stage: harness.AfterRecovery, Status: harness.ApplicationDown, Text: "0 primaries"}
 	ev := &harness.Evidence{
@@ -21,5 +21,6 @@ func TestAnOldTokenIsNotBlamedOnceEveryUnitWasRestarted(t *testing.T) {
 	g.Expect(Find(ev, findings, nil)).To(And(HaveField("ID", "application-has-old-token"), HaveField("Remedy", ContainSubstring("patroni on pg-1"))))
 
 	ev.Journals[0].Unrestarted = false
+	ev.Journals = append(ev.Journals, harness.Journal{Stage: harness.AfterRecovery, Host: "pg-1", Unit: "exporter", Unrestarted: true})
 	g.Expect(Find(ev, findings, nil)).To(And(HaveField("ID", "application-down"), HaveField("Text", ContainSubstring(`"timed out"`))))
 }

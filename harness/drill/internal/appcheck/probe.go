@@ -152,6 +152,9 @@ func (p *Probe) note(r result) {
 	is := r.state
 	switch {
 	case is.Status != was.Status:
+		if was.Status == harness.ApplicationDown && is.Status == harness.ApplicationUp {
+			p.recorder.AddApplicationState(p.app.Name, was) // see outage.BetweenChecks
+		}
 		p.recorder.AddApplicationState(p.app.Name, is)
 		p.say("%s", strings.TrimSuffix(p.app.Name+" "+verbs[is.Status]+": "+is.Text, ": "))
 	case is.Status == harness.ApplicationUp && is.Text != was.Text:

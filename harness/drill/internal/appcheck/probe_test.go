@@ -83,6 +83,18 @@ func TestAwaitTrustsOnlySteadyChecksAfterTheLease(t *testing.T) {
 	}
 }
 
+func TestTheLastFailedCheckOfAnOutageIsRecorded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := runningProbe(t, passesIf(func(s int) bool { return s >= 5 }))
+		p.Await(t.Context(), harness.BeforeStrike, 0, time.Minute)
+		NewWithT(t).Expect(p.recorder.Evidence().Applications[0].States).To(HaveExactElements(
+			HaveField("Status", harness.ApplicationDown),
+			And(HaveField("Status", harness.ApplicationDown), HaveField("At", 4*time.Second)),
+			HaveField("Status", harness.ApplicationUp),
+		))
+	})
+}
+
 func TestFailedCommandBeforeTheStrikeIsAProblem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := runningProbe(t, passesIf(func(int) bool { return false }))

@@ -5,7 +5,6 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/outage"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -14,7 +13,7 @@ func completeApplications(ev *harness.Evidence, applications []reports.Applicati
 	for i := range applications {
 		app := &applications[i]
 		record := ev.Applications[slices.IndexFunc(ev.Applications, func(r harness.ApplicationRecord) bool { return r.Name == app.Name })]
-		app.Delay = check.DelayInOutage(ev, outage.OfApplication(ev, record, harness.ApplicationDown)).Milliseconds()
+		app.Delay = check.DelayInOutageOf(ev, record).Milliseconds()
 		if record.Records != nil {
 			count := check.CountRecords(ev, record)
 			app.Records = &reports.Records{Acked: count.Acked, Lost: count.Lost, Allowed: count.Allowed, LostSpan: count.LostSpan.Milliseconds(), Unknown: count.Unknown}

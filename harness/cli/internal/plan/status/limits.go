@@ -71,6 +71,8 @@ func withRTO(findings []harness.Finding, r *reports.Report, rto time.Duration) [
 	switch {
 	case verdict == harness.Inconclusive && (d.IsIncomplete || d.Counted() <= rto):
 		detail = "the outage was not measured"
+	case verdict == harness.Inconclusive && d.Application != "":
+		detail += ", but a slow check, other load or the recording of commands may explain the excess"
 	case verdict == harness.Inconclusive:
 		detail += ", but other load or the recording of commands may explain the excess"
 	}
