@@ -104,6 +104,7 @@ var liveCases = map[string]liveCase{
 
 	"application.three-fates":  {violates: "applications-work applications-survive-reboot"},
 	"application.records-lost": {violates: "applications-unchanged records-kept"},
+	"application.records-kept": {holds: true},
 	"docker.hosts-restore":     {holds: true},
 	"docker.own-image":         {holds: true},
 
