@@ -20,6 +20,8 @@ linters:
     - usestdlibvars
     - wastedassign
   settings:
+    misspell:
+      ignore-rules: [patronis]
     errcheck:
       # Nobody can be told that telling did not work.
       exclude-functions: [fmt.Fprint, fmt.Fprintf, fmt.Fprintln]
@@ -83,5 +85,7 @@ issues:
 formatters:
   enable: [gofmt, goimports]
   settings:
+    misspell:
+      ignore-rules: [patronis]
     goimports:
       local-prefixes: [github.com/etcd-firedrill/firedrill]

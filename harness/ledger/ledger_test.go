@@ -126,8 +126,8 @@ func TestWritesThroughApplicationsAreApartFromOperations(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
-	for o := range r.Operations() {
-		t.Errorf("got the operation %v, want none", o)
+	for o, err := range r.Operations() {
+		t.Errorf("got the operation %v and the error %v, want none", o, err)
 	}
 }
 

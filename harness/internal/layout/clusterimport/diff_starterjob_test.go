@@ -69,19 +69,19 @@ func TestDiffRequiresARecentSuccessOfTheStarterJob(t *testing.T) {
 
 func TestAMemberMayWaitForItsTurn(t *testing.T) {
 	for _, c := range []struct {
-		rpo  time.Duration
-		ages []time.Duration // in hours
+		rpo  int
+		ages []int // in hours
 		want string
 	}{
-		{3, []time.Duration{5, 1, 3}, ""},
-		{3, []time.Duration{6, 4, 8}, "b"},
-		{3, []time.Duration{10, 1, 3}, "a"},
-		{25, []time.Duration{1, 3, 48}, "c"},
+		{3, []int{5, 1, 3}, ""},
+		{3, []int{6, 4, 8}, "b"},
+		{3, []int{10, 1, 3}, "a"},
+		{25, []int{1, 3, 48}, "c"},
 	} {
-		all := comparison{options: DiffOptions{RPO: c.rpo * time.Hour}}
+		all := comparison{options: DiffOptions{RPO: time.Duration(c.rpo) * time.Hour}}
 		for i, age := range c.ages {
 			all.members = append(all.members, &node{
-				hostname: "abc"[i : i+1], lastBackup: time.Now().Add(-age * time.Hour), serviceStates: map[string]string{"job": "inactive"},
+				hostname: "abc"[i : i+1], lastBackup: time.Now().Add(-time.Duration(age) * time.Hour), serviceStates: map[string]string{"job": "inactive"},
 			})
 		}
 		for _, n := range all.members {
