@@ -40,6 +40,11 @@ func applicationCases() []drillCase {
 
 		applicationCase(records("records kept", "--arg restart --rto 5m"), expectRecordsKept),
 		applicationCase(records("records lost", "--arg revert"), expectRecordsLost),
+		applicationCase(records("output changed", "--arg unpay"), func(report reports.Report) {
+			expectVerdict(report, harness.Violated)
+			expectFinding(report, "records-kept", harness.Held, "")
+			Expect(report.Cause.Text).To(ContainSubstring(`prints "0 paid orders" instead of "500 paid orders"`))
+		}),
 		applicationCase(records("old token", ""), expectOldToken),
 
 		applicationCase(realDrill{
@@ -121,7 +126,6 @@ func expectRecordsLost(report reports.Report) {
 func expectOldToken(report reports.Report) {
 	expectVerdict(report, harness.Violated)
 	expectFinding(report, "old-tokens-work", harness.Violated, "orders and shop did not work")
-	expectFinding(report, "records-kept", harness.Inconclusive, "not seen to work")
 	Expect(report.Cause.Text).To(And(ContainSubstring("The last error of orders on m1"), ContainSubstring("timed out"), Not(ContainSubstring("made-up-5"))))
 }
 

@@ -80,6 +80,7 @@ var causes = map[string]string{
 
 	"Patroni left paused": "application-down",
 	"down after a reboot": "application-down-after-reboot",
+	"output changed":      "application-changed",
 	"records lost":        "application-lost-records",
 	"old token":           "application-has-old-token",
 

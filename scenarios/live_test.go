@@ -102,11 +102,12 @@ var liveCases = map[string]liveCase{
 	"lack.kubectl-sh":                    {},
 	"lack.stops-mount-sh":                {},
 
-	"application.three-fates":  {violates: "applications-work applications-survive-reboot"},
-	"application.records-lost": {violates: "applications-unchanged records-kept"},
-	"application.records-kept": {holds: true},
-	"docker.hosts-restore":     {holds: true},
-	"docker.own-image":         {holds: true},
+	"application.three-fates":    {violates: "applications-work applications-survive-reboot"},
+	"application.records-lost":   {violates: "applications-unchanged records-kept"},
+	"application.output-changed": {violates: "applications-unchanged"},
+	"application.records-kept":   {holds: true},
+	"docker.hosts-restore":       {holds: true},
+	"docker.own-image":           {holds: true},
 
 	"replacement.booted-and-stopped-first":       {holds: true},
 	"replacement.empty-and-configured":           {holds: true},

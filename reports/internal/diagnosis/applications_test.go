@@ -24,3 +24,9 @@ func TestAnOldTokenIsNotBlamedOnceTheFailingUnitsWereRestarted(t *testing.T) {
 	ev.Journals = append(ev.Journals, harness.Journal{Stage: harness.AfterRecovery, Host: "pg-1", Unit: "exporter", Unrestarted: true})
 	g.Expect(Find(ev, findings, nil)).To(And(HaveField("ID", "application-down"), HaveField("Text", ContainSubstring(`"timed out"`))))
 }
+
+func TestAChangedOutputIsQuotedAsTheCause(t *testing.T) {
+	ev := &harness.Evidence{Procedure: harness.ProcedureRecord{Completed: true}}
+	findings := []harness.Finding{{Check: "applications-unchanged", Kind: harness.Promise, Verdict: harness.Violated, Detail: "it prints 0 instead of 500"}}
+	NewWithT(t).Expect(Find(ev, findings, nil)).To(And(HaveField("ID", "application-changed"), HaveField("Text", "It prints 0 instead of 500.")))
+}
