@@ -20,8 +20,6 @@ linters:
     - usestdlibvars
     - wastedassign
   settings:
-    misspell:
-      ignore-rules: [patronis]
     errcheck:
       # Nobody can be told that telling did not work.
       exclude-functions: [fmt.Fprint, fmt.Fprintf, fmt.Fprintln]
@@ -33,6 +31,8 @@ linters:
       disabled-checks: [ifElseChain, singleCaseSwitch]
     govet:
       enable: [copylocks, loopclosure, lostcancel, nilness, sortslice, unusedwrite, waitgroup]
+    misspell:
+      ignore-rules: [patronis]
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -85,7 +85,5 @@ issues:
 formatters:
   enable: [gofmt, goimports]
   settings:
-    misspell:
-      ignore-rules: [patronis]
     goimports:
       local-prefixes: [github.com/etcd-firedrill/firedrill]
