@@ -25,7 +25,7 @@ type Application struct {
 	Records *Records `json:"records,omitempty"`
 	// Changed is the most serious difference between the check's output before the fault and after the recovery; nil means none.
 	Changed *harness.ApplicationChange `json:"changed,omitempty"`
-	// LastError is set only if the application did not work.
+	// LastError is set only if the application did not work, has changed or has lost records.
 	LastError *LoggedError `json:"last_error,omitempty"`
 	// Spans are the periods of constant status, from the first check to the end of the post-recovery wait.
 	Spans []ApplicationSpan `json:"spans,omitempty"`

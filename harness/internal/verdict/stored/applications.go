@@ -18,5 +18,10 @@ func completeApplications(ev *harness.Evidence, applications []reports.Applicati
 			count := check.CountRecords(ev, record)
 			app.Records = &reports.Records{Acked: count.Acked, Lost: count.Lost, Allowed: count.Allowed, LostSpan: count.LostSpan.Milliseconds(), Unknown: count.Unknown}
 		}
+		isChanged := app.Changed != nil && app.Changed.Kind == harness.OutputChanged
+		isHarmed := isChanged || (app.Records != nil && app.Records.Lost > app.Records.Allowed)
+		if j := ev.LastError(app.Name, harness.AfterRecovery); j != nil && isHarmed && app.LastError == nil {
+			app.LastError = &reports.LoggedError{Host: j.Host, Unit: j.Unit, Text: j.LastError, File: j.File}
+		}
 	}
 }
