@@ -40,7 +40,7 @@ choose_hosts() {
 }
 
 # with_patroni COMMAND... Only a cluster with Patroni has patroni.bash.
-with_patroni() { ((${#patroni_nodes[@]} == 0)) || "$@"; }
+with_patroni() { if ((${#patroni_nodes[@]})); then "$@"; fi; }
 
 # find_undeclared_patroni [HOST] searches the snapshot, and the data of a host, which may have nodes that were added later.
 find_undeclared_patroni() {

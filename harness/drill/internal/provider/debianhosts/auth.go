@@ -65,7 +65,7 @@ func (p *Provider) recordAssumedLogins() {
 		return
 	}
 	if p.layout.Auth.IsAssumed {
-		p.site.Recorder.AddAssumption("a login by password (auth is %s in cluster.yaml)", layout.UnknownAuth)
+		p.site.Recorder.AddAssumption("for the %s method in cluster.yaml, a login by password", layout.UnknownAuth)
 	}
 	for _, m := range p.layout.Hosts() {
 		for _, c := range m.Certificates {
