@@ -25,7 +25,7 @@ func TestInitSuppliesABackupJob(t *testing.T) {
 		t.Errorf("got a warning about the job's own files, want none:\n%s", p.stderr.String())
 	}
 	expectTexts(t, fileText(t, "ours/nodes/cluster.yaml"), settings, "starter: true")
-	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd", "\netcdutl='")
+	expectTexts(t, fileText(t, "ours/nodes/m2/opt/etcd-backup/facts.bash"), "host='m2'", "/etc/default/etcd", "etcdutl='/usr/local/bin/etcdutl'")
 	expectTexts(t, fileText(t, "ours/runbooks/README.md"), "./restore.sh --check", "~/etcd-backup.key")
 	expectTexts(t, fileText(t, "ours/runbooks/backup.conf"), "destination=")
 	expectTexts(t, fileText(t, "ours/runbooks/install-backup.sh"), "lib/load.bash")
