@@ -116,7 +116,8 @@ func (f file) isLiteral(s span) bool {
 // isVerbatim reports whether nothing expands a span: it is in a shell's single quotes, or is a password in Patroni's settings.
 func (f file) isVerbatim(s span) bool {
 	before := f.before(s)
-	if strings.HasSuffix(strings.TrimRight(before, `"': `), "password") && f.isPatronis() {
+	key := strings.TrimRight(before, `"': `) // "" if it is on an earlier line
+	if (key == "" || strings.HasSuffix(key, "password")) && f.isPatronis() {
 		return true
 	}
 	return strings.HasSuffix(before, "='") && strings.Count(before, `"`)%2 == 0

@@ -23,7 +23,7 @@ func (f file) findCandidates() candidates {
 	all := candidates{words: f.match(rules...), enclosed: f.match(enclosed...), settings: f.match(settings...)}
 	if f.language == data {
 		lines := slices.DeleteFunc(f.match(lineSetting, flowSetting), func(c candidate) bool { return hasCommand.MatchString(f.value(c.span)) })
-		all.settings = append(all.settings, lines...)
+		all.settings = slices.Concat(all.settings, lines, f.valuesBelowKeys())
 	}
 	return all
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"go.yaml.in/yaml/v3"
 )
 
 const sh, python = "#!/bin/sh\n", "#!/usr/bin/python3\n"
@@ -324,5 +326,31 @@ func BenchmarkRedactLongLine(b *testing.B) {
 			}
 			b.ReportMetric(long.Seconds()/short.Seconds(), "ratio")
 		})
+	}
+}
+
+func TestRedactFindsAValueBelowItsKey(t *testing.T) {
+	for _, marked := range []string{
+		"a:\n  password:\n    «sesame»\n  name: b",
+		"a:\r\n  password:\r\n    «sesame»\r\n  name: b",
+		"password:\n\n  # of root\n  '«a: b»'\nname: b",
+		"password: |\n  «sesame\n  street»\nname: b",
+		"password: >-\r\n  «sesame -x /a»\r\nname: b",
+		"password: |-\n\n  «#sesame»\n\nname: b",
+		"users:\n- \"password\": >\n    «sesame»\n  name: b",
+		"env:\n- name: DB_PASSWORD\n  value:\n    «sesame»\n- name: A\n  value:\n    b",
+		"restapi:\n  auth:\n    admin:«sesame»",
+		"etcd3:\n  password:\n    «$ecret»",
+		"password:\n  file: /etc/a\nsecret:\n  - a\ntoken:\nname: b",
+	} {
+		checkRedaction(t, "/etc/a.yml", marked)
+	}
+
+	for _, header := range []string{"|2", "> # of root", "# of root", "!!str", "&root |"} {
+		got := Redact("/etc/a.yml", "password: "+header+"\n  sesame\nname: b\n").Text
+		var settings map[string]string
+		if err := yaml.Unmarshal([]byte(got), &settings); err != nil || settings["name"] != "b" || strings.Contains(got, "sesame") {
+			t.Errorf("got %q and %v, want valid YAML without the password", got, err)
+		}
 	}
 }
