@@ -122,6 +122,9 @@ const defaultAccount = "ServiceAccount/default"
 func (o *Object) Caveat() string {
 	volume, _, _ := unstructured.NestedString(o.Object, "spec", "volumeName")
 	switch {
+	case o.kind() == "Job.batch" && mapAt(o.Object, "spec")["suspend"] != true:
+		return "it had not finished at the time of the backup, and runs again from the start when you create it. " +
+			"It may have finished since. To prevent a second run, remove it from the manifest, or set its spec.suspend to true"
 	case o.String() == defaultAccount:
 		return "Kubernetes also creates it, without your settings. If kubectl reports that it exists, use kubectl apply for its file"
 	case o.kind() == "PersistentVolumeClaim" && volume != "":

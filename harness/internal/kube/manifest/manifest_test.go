@@ -3,6 +3,7 @@ package manifest
 import (
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -79,5 +80,14 @@ func TestFilesAreInTheOrderOfCreation(t *testing.T) {
 	want := []string{"01-namespace.yaml", "04-serviceaccount-default.yaml", "05-secret.yaml", "06-configmap.json", "11-..-..-odd.yaml", "15-deployment.apps.yaml"}
 	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(files))); diff != "" || err != nil {
 		t.Errorf("got %v (-want +got):\n%s", err, diff)
+	}
+}
+
+func TestAnUnfinishedJobHasACaveat(t *testing.T) {
+	for spec, want := range map[string]bool{"{}": true, "{suspend: false}": true, "{suspend: true}": false} {
+		job := decoded(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, status: {active: 1}, spec: "+spec+"}")
+		if got := job.Clean(nil).Caveat(); strings.Contains(got, "runs again") != want {
+			t.Errorf("%s: got the caveat %q, want one that it runs again: %t", spec, got, want)
+		}
 	}
 }
