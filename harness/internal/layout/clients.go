@@ -29,7 +29,7 @@ type Certificate struct {
 	Cert, Key  string
 	CommonName string `yaml:"common-name"`
 	Refused    bool   `yaml:"refused,omitempty"` // etcd ends the TLS handshake
-	Private    bool   `yaml:"private,omitempty"` // only root and etcd's user may read the key
+	Private    bool   `yaml:"private,omitempty"` // only root, etcd's user and the backup job's user may read the key
 	IsAssumed  bool   `yaml:"-"`                 // cluster.yaml does not describe it
 }
 
@@ -86,6 +86,7 @@ func assignCertificates(members, others []*Member, given settings) {
 	var used []ClientFiles // the entries of client-certificates that an application uses
 	for _, m := range slices.Concat(members, others) {
 		m.Certificates = slices.Clone(given.Hosts[m.Hostname].Certificates)
+		m.Readable = given.Hosts[m.Hostname].Readable
 		patronis := m.PatroniNodes()
 		for _, p := range patronis {
 			m.assumeCertificate(p.TLS, given)

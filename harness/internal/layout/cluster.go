@@ -175,6 +175,8 @@ type Member struct {
 	OperatorTLS harness.TLSFiles
 	// Certificates are those of the applications and jobs on this host.
 	Certificates []Certificate
+	// Readable lists those of Patroni's SecretFiles that every user may read.
+	Readable []string
 	// Birth lists the settings ("name=value") to override for the cluster's first start. Files copied from a running cluster
 	// often cannot bootstrap a new one, because they tell etcd to join an existing cluster.
 	Birth []string

@@ -53,6 +53,7 @@ func (c *Cluster) newMachineFor(lost Member) (Member, error) {
 	m.Job = renamed.applyToJob(lost.Job)
 	m.Components = lost.Components
 	m.Certificates = lost.Certificates
+	m.Readable = lost.Readable
 	if m.Container != nil {
 		m.Container.EmptyReplacement = lost.Container.EmptyReplacement
 	}

@@ -250,6 +250,25 @@ func (p PatroniNode) Address(section string) (host, port string) {
 	return host, cmp.Or(u.Port(), map[string]string{"restapi": "8008", "postgresql": "5432"}[section])
 }
 
+// SecretFiles returns the paths of the node's settings, and of its key for etcd.
+func (p PatroniNode) SecretFiles() []string {
+	if key := cmp.Or(p.TLS.ClientKey, p.TLS.ClientCert); path.IsAbs(key) {
+		return append(slices.Clone(p.SettingsFiles), key)
+	}
+	return p.SettingsFiles
+}
+
+// PatroniReaders returns the users who may read a file besides root, if it is one of Patroni's SecretFiles and not Readable.
+// PostgreSQL does not run as root, so a unit of root changes to a user that we do not know. Its files stay readable.
+func (m Member) PatroniReaders(name string) (users []string) {
+	for _, p := range m.PatroniNodes() {
+		if p.User != "root" && slices.Contains(p.SecretFiles(), name) && !slices.Contains(m.Readable, name) {
+			users = append(users, p.User)
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(users)))
+}
+
 // DataDir returns PostgreSQL's data directory.
 func (p PatroniNode) DataDir() string {
 	dir := cmp.Or(p.Settings["postgresql.data_dir"], "/var/lib/postgresql/"+p.Unit)

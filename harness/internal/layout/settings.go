@@ -54,6 +54,7 @@ type settings struct {
 
 		Operator     ClientFiles `yaml:"operator-certificate"`
 		Certificates []Certificate
+		Readable     []string
 	}
 	Job    *BackupJob `yaml:"backup-job"`
 	Images map[string]string
@@ -260,6 +261,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 		for _, c := range host.Certificates {
 			checkFiles("certificates", ClientFiles{c.CA, c.Cert, c.Key})
 		}
+		check("readable", path.IsAbs, "an absolute path", host.Readable...)
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)
 		if host.SSHHost != "" && !IsAddress(host.SSHHost) {
 			check("ssh-host", hostName.MatchString, "a host name or an IPv4 address", host.SSHHost)

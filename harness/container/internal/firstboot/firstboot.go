@@ -143,7 +143,7 @@ func Setup(m layout.Member, machines []layout.Member, login SSH) (realhost.Setup
 			return realhost.Setup{}, err
 		}
 		files = append(files, testFiles...)
-		script += commands
+		script += commands + protectPatroniSettings(m)
 	}
 	if m.Components != nil {
 		number := slices.IndexFunc(machines, func(other layout.Member) bool { return other.Host == m.Host })

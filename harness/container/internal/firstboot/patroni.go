@@ -70,6 +70,18 @@ func preparePatroni(p layout.PatroniNode, m layout.Member) string {
 	return script + call("mkdir -p", p.WorkingDir)
 }
 
+// protectPatroniSettings returns the commands that leave Patroni's settings to its user. They follow the creation of the users.
+func protectPatroniSettings(m layout.Member) (script string) {
+	for _, p := range m.PatroniNodes() {
+		for _, name := range p.SettingsFiles {
+			if users := m.PatroniReaders(name); len(users) == 1 {
+				script += call("make_private", users[0], name)
+			}
+		}
+	}
+	return script
+}
+
 // patroniFacts returns the variables that patroniCommand needs for a cluster.
 func patroniFacts(cluster layout.Patroni, machines []layout.Member) []byte {
 	var names, hosts, ports, servers []string

@@ -1,6 +1,7 @@
 package firstboot
 
 import (
+	"cmp"
 	"strings"
 	"testing"
 
@@ -94,4 +95,28 @@ func TestAPatroniThatTheUserInstallsKeepsItsSettings(t *testing.T) {
 	host := patroniHost("a", patroniStart, productionSettings)
 	host.System.Patroni = ""
 	wantText(t, filesOf(t, host, etcdMember)["/etc/db.yml"], []string{productionSettings}, nil)
+}
+
+func TestOnlyPatronisUserCanReadItsSettings(t *testing.T) {
+	for name, c := range map[string]struct {
+		change    func(*layout.Member)
+		isPrivate bool
+	}{
+		"with a test database":  {func(*layout.Member) {}, true},
+		"installed by the user": {func(m *layout.Member) { m.System.Patroni = "" }, true},
+		"stated to be readable": {func(m *layout.Member) { m.Readable = []string{"/etc/db.yml"} }, false},
+		"with an unknown user":  {func(m *layout.Member) { m.Files[0].Content = []byte("[Service]\n" + patroniStart) }, false},
+	} {
+		host := patroniHost("a", patroniStart, productionSettings)
+		c.change(&host)
+		setup, err := Setup(host, []layout.Member{host, etcdMember}, SSH{User: "ops"})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		_, afterUsers, _ := strings.Cut(setup.Script, call("prepare_database", "postgres", "/srv/pg"))
+		if got := strings.Contains(cmp.Or(afterUsers, setup.Script), call("make_private", "postgres", "/etc/db.yml")); got != c.isPrivate {
+			t.Errorf("%s: the settings are private: got %t, want %t", name, got, c.isPrivate)
+		}
+	}
 }

@@ -30,6 +30,12 @@ remove_user() { is_missing passwd "$1" || userdel -- "$1"; }
 
 add_system_user() { ! is_missing passwd "$1" || add_user "$1" --system --shell /bin/bash --password '*'; }
 
+# make_private USER FILE. The user's Dockerfile may lack the user.
+make_private() {
+    chmod 600 "$2"
+    is_missing passwd "$1" || chown -- "$1" "$2"
+}
+
 # extend_path FILE VALUE. Under sshd, Debian's bash reads /etc/bash.bashrc: see INVOCATION in bash(1).
 extend_path() {
     echo "PATH=$2" >"$1"

@@ -37,7 +37,7 @@ var (
 	showUnit       = command{line: "systemctl show -p LoadState,NeedDaemonReload,DropInPaths,RequiredBy,BoundBy,ConsistsOf -- <UNIT>",
 		purpose: "etcd's unit, and the units that stop with it"}
 	showUnitState = command{line: "systemctl show -p ActiveState,UnitFileState,Triggers -- <UNIT>", purpose: "whether etcd starts at boot, and a backup job's timer runs"}
-	listReadable  = command{line: "find -L <DIR> -maxdepth 1 -type f -readable", purpose: "the names of the certificates that the ssh user can use"}
+	listReadable  = command{line: "find -L <PATH> -maxdepth 1 -type f -readable", purpose: "the certificates and Patroni's files that the ssh user can read"}
 	showVersion   = command{line: "<ETCD> --version", purpose: "the version of a unit's etcd, if the server does not respond"}
 
 	listUsers       = command{line: "cut -d: -f1 /etc/passwd", purpose: "the names of the local users"}

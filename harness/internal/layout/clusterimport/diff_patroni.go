@@ -23,6 +23,7 @@ func (n *node) patroniFacts() map[string]observed {
 		return nil
 	}
 	facts := map[string]observed{patroniUnitsKey: {items: items(n.patroniUnits()...)}, patroniPrefixesKey: {items: sortedKeys(n.patroniMembers)}}
+	facts[readableKey] = observed{n.readableFiles, n.readableFiles}
 	if n.patroniVersion != "" && (n.copied.Member.Hostname == "" || n.copied.Member.System.Patroni != "") {
 		facts[patroniKey] = scalar(n.patroniVersion)
 	}

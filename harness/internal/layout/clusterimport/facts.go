@@ -34,6 +34,7 @@ const (
 	clientsKey      = "client-certificates"
 	operatorKey     = "operator-certificate"
 	certificatesKey = "certificates"
+	readableKey     = "readable"
 )
 
 var comparedFacts = []fact{
@@ -45,6 +46,7 @@ var comparedFacts = []fact{
 	{key: clientsKey, noun: "client certificates", ofMember: true, isGlobal: true, isList: true, ofLogin: true},
 	{key: operatorKey, noun: "the operator's working certificate", ofMember: true, ofLogin: true, isOptional: true},
 	{key: certificatesKey, noun: "the certificates of applications and jobs", isList: true, isOptional: true},
+	{key: readableKey, noun: "Patroni's files that need no sudo", isList: true, ofLogin: true, isOptional: true},
 	{key: "ssh-port", noun: "the port of sshd", isGlobal: true, isOptional: true},
 	{key: "address", noun: "the address", isOptional: true},
 	{key: toolsKey, noun: "etcd's programs", isList: true},
@@ -158,6 +160,7 @@ func statedFacts(d *layout.Directory, h layout.DirectoryHost) map[string][]strin
 		operatorKey: operatorItems(h.Member.OperatorTLS), certificatesKey: certificateItems(h.Member.Certificates),
 		"unit": items(h.Member.Unit), "manifest": items(h.Member.Manifest), "docker-start": items(h.DockerStart),
 		"system.mounts": mountItems(s.Mounts), "system.missing": statedList(s.Missing), patroniKey: items(s.Patroni),
+		readableKey: items(h.Member.Readable...),
 	}
 }
 

@@ -22,6 +22,7 @@ type patroniState struct {
 	patronis       []layout.PatroniNode // those with the store etcd3; after adoptPatronis, only those that use the members' etcd
 	patroniMembers map[string][]string  // the names of each cluster's nodes, by prefix
 	patroniVersion string               // "": unknown
+	readableFiles  []string             // the SecretFiles of patronis that the ssh user can read; set by adoptPatronis
 }
 
 // foundPatroni is a unit of a node that runs Patroni, with any store.
@@ -29,6 +30,7 @@ type foundPatroni struct {
 	layout.PatroniNode
 	survey *layout.Survey // its files, which are copied only if it uses the imported etcd
 
+	readable []string // its SecretFiles that the ssh user can read
 	version  string   // "": its API did not respond
 	members  []string // the names of its cluster's nodes, from its API
 	resolved []string // its endpoints, with addresses in place of names
@@ -64,6 +66,7 @@ func (n *node) findPatronis(units map[string]string) {
 		p.Host = n.hostname
 		found := foundPatroni{PatroniNode: p, survey: survey}
 		if p.Unsupported == "" {
+			found.readable = n.readableWithoutSudo(p.SecretFiles())
 			n.askPatroniAPI(&found)
 			n.askPatronisEtcd(&found)
 			n.patronis = append(n.patronis, p)
@@ -73,6 +76,13 @@ func (n *node) findPatronis(units map[string]string) {
 	if len(processes) > 0 && len(n.foundPatronis) == 0 {
 		n.note("Patroni was not imported, because no systemd unit was found that starts it")
 	}
+}
+
+// readableWithoutSudo returns those of the files that the ssh user can read. What root can read says nothing about other users.
+func (n *node) readableWithoutSudo(names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return n.user == "root" || !isPath(name) || n.shell.ask(listReadable, name) != name
+	})
 }
 
 // askPatroniAPI reads the version and the nodes. It sends no secret, so it does not verify the server's certificate.
@@ -165,6 +175,7 @@ func adoptPatronis(nodes, members []*node) []layout.Patroni {
 	var all []layout.PatroniNode
 	for _, n := range nodes {
 		n.patronis = nil
+		n.readableFiles = nil
 		n.patroniMembers = map[string][]string{}
 		for _, p := range n.foundPatronis {
 			isCopied := slices.ContainsFunc(n.copied.Member.PatroniNodes(), func(copied layout.PatroniNode) bool {
@@ -177,6 +188,7 @@ func adoptPatronis(nodes, members []*node) []layout.Patroni {
 			}
 			n.survey.Merge(p.survey)
 			n.patronis = append(n.patronis, p.PatroniNode)
+			n.readableFiles = slices.Compact(items(append(n.readableFiles, p.readable...)...))
 			n.patroniMembers[p.Prefix] = p.members
 			n.patroniVersion = cmp.Or(n.patroniVersion, p.version)
 		}

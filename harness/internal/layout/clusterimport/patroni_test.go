@@ -221,7 +221,7 @@ func TestDiffAddsANewPatroniButNotOneThatTheUserRemoved(t *testing.T) {
 	must(t, err)
 
 	edit(t, "p/says/list-units", "other.service", "patroni.service")
-	wantDiff(t, DiffOptions{Update: true}, "updated p: /etc/patroni/config.yml", "updated p: /srv/", "updated p: /usr/lib/",
+	wantDiff(t, DiffOptions{Update: true}, "updated p: readable", "updated p: /etc/patroni/config.yml", "updated p: /srv/", "updated p: /usr/lib/",
 		"updated p: Patroni was added", "updated : Patroni's cluster /service/orders was added")
 	wantPatronis(t, "/service/orders p patroni.service; orders /service/orders/ on p")
 	wantIn(t, content("out/cluster.yaml"), "patroni: 4.1.4")
@@ -232,4 +232,31 @@ func TestDiffAddsANewPatroniButNotOneThatTheUserRemoved(t *testing.T) {
 	must(t, os.WriteFile("out/cluster.yaml", []byte(edited), 0o644))
 	wantDiff(t, DiffOptions{Update: true})
 	wantPatronis(t, "")
+}
+
+func TestImportRecordsWhichOfPatronisFilesNeedNoSudo(t *testing.T) {
+	closed := strings.ReplaceAll(patroniNode("q", "p", "q", "r"), "/etc/patroni/config.yml", "/etc/closed/config.yml")
+	fakeNodes(t, etcdForPatroni+patroniNode("p", "p", "q", "r")+closed+patroniNode("r", "p", "q", "r")+"-- r/says/id --\nroot\n")
+	_, err := run(t, Options{}, "a", "p", "q", "r")
+	must(t, err)
+
+	c, err := layout.Load("./out", 0, nil)
+	must(t, err)
+	var got []string
+	for _, m := range c.Others {
+		got = append(got, fmt.Sprint(m.Hostname, m.Readable))
+	}
+	if want := "p[/etc/patroni/config.yml] q[] r[]"; strings.Join(got, " ") != want {
+		t.Errorf("got the readable files %q, want %q", got, want)
+	}
+}
+
+func TestDiffFindsThatPatronisSettingsNowNeedSudo(t *testing.T) {
+	fakeNodes(t, twoPatronis)
+	_, err := run(t, Options{}, "a", "p", "q")
+	must(t, err)
+
+	edit(t, "p/says/unreadable", "", "/etc/patroni/config.yml\n")
+	wantDiff(t, DiffOptions{Update: true}, "updated p: Patroni's files that need no sudo")
+	wantDiff(t, DiffOptions{})
 }

@@ -46,6 +46,7 @@ type host struct {
 
 	Operator     layout.ClientFiles   `yaml:"operator-certificate,omitempty"`
 	Certificates []layout.Certificate `yaml:"certificates,omitempty"`
+	Readable     []string             `yaml:"readable,omitempty,flow"`
 }
 
 // settingsOf returns cluster.yaml. members are the nodes with etcd.
@@ -102,6 +103,7 @@ func (n *node) entry(nodes []*node) (h host) {
 	h.Units = n.patroniUnits()
 	h.System = n.system
 	h.Certificates = n.certificates
+	h.Readable = n.readableFiles
 	h.Aliases = slices.DeleteFunc(slices.Clone(n.aliases), isShared)
 	switch inURLs := n.member.Address; {
 	case n.address == "", isShared(n.address):

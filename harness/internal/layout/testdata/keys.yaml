@@ -82,7 +82,7 @@
     - key: hosts.NAME.certificates.common-name
       meaning: the common name of the real certificate
     - key: hosts.NAME.certificates.private
-      meaning: "`true` if only root and etcd's user may read the key. Otherwise every user may."
+      meaning: "`true` if only root, etcd's user and the backup job's user may read the key. Otherwise every user may, unless it is Patroni's."
       default: "`false`"
     - key: hosts.NAME.certificates.refused
       meaning: "`true` if your etcd refuses the certificate in the TLS handshake. The drill's etcd then does so too."
@@ -107,6 +107,8 @@
       meaning: the command that creates the containers of this node, even if it has no etcd
     - key: hosts.NAME.units
       meaning: additional services that run on this node
+    - key: hosts.NAME.readable
+      meaning: the paths of those of [Patroni's settings and keys](cluster-directory.md#patroni) that a runbook can read without sudo
     - key: hosts.NAME.system
       meaning: the keys of `system`. Each overrides the top-level value for this node.
 

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"fmt"
 	"io/fs"
 	"maps"
 	"slices"
@@ -18,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/certfile"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/etcdconfig"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // ownTLS holds the paths of the certificates that the drill's own etcdctl uses on a host.
@@ -112,6 +114,9 @@ func (p *Provider) Certify(ctx context.Context, h harness.Host) error {
 	if err := p.site.GiveToEtcd(ctx, h, paths...); err != nil {
 		return err
 	}
+	if err := p.giveKeysToUsers(ctx, h); err != nil {
+		return err
+	}
 	if err := p.supplyAtBoot(ctx, h, paths); err != nil {
 		return err
 	}
@@ -129,7 +134,40 @@ func (p *Provider) issueToOther(ctx context.Context, h harness.Host) error {
 	if err != nil {
 		return err
 	}
+	if err := p.giveKeysToUsers(ctx, h); err != nil {
+		return err
+	}
 	return p.supplyAtBoot(ctx, h, paths)
+}
+
+// giveKeysToUsers lets Patroni and the backup job read their keys. etcd's user keeps its access through the file's group.
+func (p *Provider) giveKeysToUsers(ctx context.Context, h harness.Host) error {
+	m := p.layoutOf(h.Name())
+	for _, c := range m.Certificates {
+		users := p.keyUsers(m, c)
+		if len(users) == 0 {
+			continue
+		}
+		script := "chmod a+r " + words.Quote(c.Key)
+		if len(users) == 1 {
+			script = fmt.Sprintf("chmod g+r %[1]s && chown -- %[2]s %[1]s", words.Quote(c.Key), words.Quote(users[0]))
+		}
+		if _, err := h.Run(ctx, script); err != nil { // the exit code does not matter: a missing user reads nothing
+			return err
+		}
+	}
+	return nil
+}
+
+// keyUsers returns the users who need a private key, besides root and etcd's. The ssh user is none of them even if it runs the
+// backup job, because a key is private if that user cannot read it.
+func (p *Provider) keyUsers(m layout.Member, c layout.Certificate) []string {
+	users := m.PatroniReaders(c.Key)
+	if m.Job != nil && c.Private {
+		others := []string{"root", m.User, cmp.Or(m.Login.User, p.layout.SSHUser)}
+		users = append(users, slices.DeleteFunc(slices.Clone(m.Job.Users), func(user string) bool { return slices.Contains(others, user) })...)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(users)))
 }
 
 func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error {
@@ -140,7 +178,7 @@ func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error
 
 // placePair issues a certificate and writes it, its key and the CA certificate to the paths in places, which it returns. One
 // file may hold several of them. An application of the host gets its own certificate. Key files for which private returns
-// true are readable only by their owner, unless an application needs them.
+// true are readable only by their owner, unless an application of an unknown user needs them.
 //
 // The CA key is written next to the CA certificate, so that a runbook can issue certificates. It must remain owned by root, so
 // its path is not returned.
@@ -151,8 +189,9 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	}
 	ofApplications := map[string]pki.Pair{} // by the path of the key
 	shared := map[string]bool{}
-	for _, c := range p.layoutOf(h.Name()).Certificates {
-		shared[c.Key] = !c.Private
+	own := p.layoutOf(h.Name())
+	for _, c := range own.Certificates {
+		shared[c.Key] = !c.Private && len(own.PatroniReaders(c.Key)) == 0
 		if ofApplications[c.Key], err = p.issueLike(c, h, m, names); err != nil {
 			return nil, err
 		}

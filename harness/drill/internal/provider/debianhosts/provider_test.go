@@ -23,13 +23,17 @@ type machine struct {
 	realhost.Host
 	files   map[string][]byte
 	private []string
+	scripts []string
 	answer  harness.Output
 }
 
 func (*machine) Name() string        { return "m1" }
 func (*machine) PeerAddress() string { return "192.0.2.11" }
 
-func (m *machine) Run(context.Context, string) (harness.Output, error) { return m.answer, nil }
+func (m *machine) Run(_ context.Context, script string) (harness.Output, error) {
+	m.scripts = append(m.scripts, script)
+	return m.answer, nil
+}
 
 func (m *machine) Exec(_ context.Context, _ []string, s harness.Streams) (int, error) {
 	_, err := io.WriteString(s.Out, m.answer.Stdout)

@@ -46,6 +46,7 @@ curl | env)
     says "${1##*/}"
     ;;
 *)
+    [ "$program" != find ] || [ "$2" != "$(says unreadable)" ] || exit 0
     if [ -e "$root/says/wording" ] && [ -z "${is_reworded-}" ]; then # a sed script for the error messages
         { message=$(is_reworded=1 "$0" "$@" 2>&1 >&3); } 3>&1 && exit
         echo "$message" | sed -f "$root/says/wording" >&2
