@@ -341,6 +341,7 @@ func TestRedactFindsAValueBelowItsKey(t *testing.T) {
 		"env:\n- name: DB_PASSWORD\n  value:\n    «sesame»\n- name: A\n  value:\n    b",
 		"restapi:\n  auth:\n    admin:«sesame»",
 		"etcd3:\n  password:\n    «$ecret»",
+		"password:\n  \"file\": a\npass:\n  {file: a}\npasswd:\n  file:\n    a",
 		"password:\n  file: /etc/a\nsecret:\n  - a\ntoken:\nname: b",
 	} {
 		checkRedaction(t, "/etc/a.yml", marked)

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
 
 // valuesBelowKeys returns the values of YAML that begin on a line after their key, with all their lines.
@@ -29,9 +27,9 @@ func (f file) valuesBelowKeys() (found []candidate) {
 			continue
 		}
 
-		indent := len(line) - len(entry)
-		value := f.indentedLines(end, indent, strings.ContainsAny(header, "|>"))
-		if value.end > value.start && isScalarEntry(strings.Repeat(" ", indent)+entry+f.text[end:value.end]) {
+		isBlock := strings.ContainsAny(header, "|>")
+		value := f.indentedLines(end, len(line)-len(entry), isBlock)
+		if value.end > value.start && (isBlock || !isCollection(f.value(value))) {
 			found = append(found, candidate{span: value, name: name, nameStart: end - len(entry)})
 		}
 	}
@@ -57,14 +55,13 @@ func (f file) indentedLines(at, indent int, isBlock bool) (s span) {
 	return s
 }
 
-// isScalarEntry reports whether a text is a key of YAML whose value is neither a mapping nor a list.
-func isScalarEntry(text string) bool {
-	var entry map[string]yaml.Node
-	if yaml.Unmarshal([]byte(text), &entry) != nil {
-		return false
+// isCollection reports whether a value of YAML, which is not empty, begins like a mapping or a list.
+func isCollection(value string) bool {
+	first, _, _ := strings.Cut(value, "\n")
+	if quote := first[:1]; quote == `"` || quote == "'" {
+		_, after, _ := strings.Cut(first[1:], quote)
+		return strings.HasPrefix(strings.TrimSpace(after), ":")
 	}
-	for _, value := range entry {
-		return value.Kind == yaml.ScalarNode
-	}
-	return false
+	first, _, _ = strings.Cut(strings.TrimSpace(first)+" ", " #")
+	return strings.ContainsAny(first[:1], "{[") || strings.HasPrefix(first, "- ") || strings.Contains(first+" ", ": ")
 }
