@@ -108,6 +108,6 @@ func TestRealHostsGetDeletedKeysBackFromTheStarterBackup(t *testing.T) {
 	} {
 		args = append(args, "--arg="+arg)
 	}
-	wantOutput(t, `(?ms)^PASSED .*all 20 deleted keys are back; [^\n]*acknowledged writes are present`, args)
+	wantOutput(t, `(?ms)^PASSED .*all 20 deleted keys are back; all \d+ acknowledged writes are\s+present`, args)
 	expectTexts(t, fileText(t, "firedrill-runs/latest/transcript.txt"), ".tar.age", "Created 20 of 20 keys")
 }
