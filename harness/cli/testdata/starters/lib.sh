@@ -58,6 +58,7 @@ changes_nothing() {
     state | diff /tmp/state - || fail "the hosts have changed"
 }
 
+for host in $all; do eventually at "$host" true; done # the drill may have just restarted it
 rm -rf /tmp/copy.* /tmp/etcd-recovery.* /tmp/hooks
 at "$all" 'iptables -F INPUT
     systemctl kill -s KILL etcd; systemctl stop etcd
