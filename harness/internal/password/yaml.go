@@ -22,7 +22,7 @@ func (f file) valuesBelowKeys() (found []candidate) {
 			name = entryName
 		}
 		header, _, _ = strings.Cut(header, " #")
-		hasValue := slices.ContainsFunc(strings.Fields(header), func(word string) bool { return !strings.Contains("|>!&", word[:1]) })
+		hasValue := slices.ContainsFunc(strings.Fields(header), func(word string) bool { return !strings.ContainsAny(word[:1], "|>!&") })
 		if !isKey || hasValue || strings.HasPrefix(key, "#") || f.meanings.of(name) == (meaning{}) {
 			continue
 		}

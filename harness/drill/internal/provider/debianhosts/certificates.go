@@ -159,7 +159,7 @@ func (p *Provider) giveKeysToUsers(ctx context.Context, h harness.Host) error {
 	return nil
 }
 
-// keyUsers returns the users who need a private key, besides root and etcd's. The ssh user is none of them even if it runs the
+// keyUsers returns the users who need a private key, besides root and etcd's. The ssh user is left out even if it runs the
 // backup job, because a key is private if that user cannot read it.
 func (p *Provider) keyUsers(m layout.Member, c layout.Certificate) []string {
 	users := m.PatroniReaders(c.Key)
