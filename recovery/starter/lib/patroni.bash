@@ -214,6 +214,6 @@ try_patronictl() (
     [[ $pid != *=0 ]] || { echo "$unit/failure $unit does not run, so its login cannot be tried" && exit; }
     read -ra as_owner < <(stat -c 'setpriv --reuid %u --regid %g --clear-groups' "/proc/${pid#*=}") # in a container, root may not look
     while read -rd '' pair; do [[ $pair != PATRONI_* ]] || export "${pair?}"; done < <("${as_owner[@]}" cat "/proc/${pid#*=}/environ")
-    cd "$("${as_owner[@]}" readlink "/proc/${pid#*=}/cwd")" && output=$(eval "$list" 2>&1) ||
-        echo "$unit/failure '$list' fails: ${output##*$'\n'}. With passwords, etcd 3.4.42, 3.5.28, 3.6.9 and later need Patroni 4.1.1."
+    cwd=$("${as_owner[@]}" readlink "/proc/${pid#*=}/cwd") || die "cannot read the process of $unit: install setpriv from util-linux"
+    output=$(cd "$cwd" && eval "$list" 2>&1) || echo "$unit/failure '$list' fails: ${output##*$'\n'}. With passwords, etcd 3.4.42, 3.5.28, 3.6.9 and later need Patroni 4.1.1."
 )
