@@ -276,3 +276,13 @@ func TestAScriptGoesOnIfItsTraceHasNoReader(t *testing.T) {
 		t.Errorf("got %q, want only the script's output", got)
 	}
 }
+
+func TestAFunctionInAVariableDoesNotFailWithTheTestBeforeIt(t *testing.T) {
+	const head = "work() { ls -d /; }\nname=work list=(work a)\n"
+	want := []string{"s.sh:3, called from s.sh:3 test a = b=1", "s.sh:1, called from s.sh:3, called from s.sh:3 ls -d /=0"}
+	for _, call := range []string{`"$@"`, `$1`, `"${name}" a`, `"${list[@]}"`} {
+		if got, _ := runScript(t, "bash", head+"f() { test a = b || "+call+"; }; f work a\n"); !slices.Equal(got, want) {
+			t.Errorf("%s: the steps are %q, want %q", call, got, want)
+		}
+	}
+}
