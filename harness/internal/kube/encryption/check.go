@@ -94,7 +94,8 @@ func (c *Check) read(by *name, key, value []byte) (plain []byte, problem string)
 	return plain, problem
 }
 
-// Decrypt returns the plain form of the value at an etcd key, or why there is none. The Config may be nil.
+// Decrypt returns the plaintext of the value that is stored at an etcd key. A value that is not encrypted is returned unchanged.
+// If the value cannot be decrypted, problem gives the reason. c is nil if there is no encryption configuration.
 func (c *Config) Decrypt(key, value []byte) (plain []byte, problem string) {
 	switch {
 	case !bytes.HasPrefix(value, []byte("k8s:enc:")):

@@ -166,7 +166,7 @@ func (p foundPatroni) whyForeign(members []*node) string {
 	case len(p.Endpoints) == 0:
 		return "has no address of etcd in its settings, and SRV records are not supported"
 	}
-	return fmt.Sprintf("uses etcd at %s, which is none of these members and did not list its own", words.And(p.Endpoints))
+	return fmt.Sprintf("uses etcd at %s, which matches no imported member and did not return its member list", words.And(p.Endpoints))
 }
 
 // adoptPatronis adds each Patroni that uses the members' etcd to its node, and returns their clusters. It notes the others. In a

@@ -136,7 +136,7 @@ etcd3: {host: 192.0.2.7}
 		"a load balancer":          {archive: settings("etcd3: {host: lb}") + "-- p/says/list --\n" + `{"members":[{"peerURLs":["http://a:2380"]}]}`, want: usual},
 		"another etcd with the same names": {archive: settings("etcd3: {host: b}") + "-- p/says/list --\n" + `{"members":[{"name":"a","peerURLs":["http://b:2380"]}]}`,
 			note: "patroni.service was not imported, because this Patroni uses another etcd, with the members a"},
-		"another port":  {archive: settings("etcd3: {host: 'a:2479'}"), note: "uses etcd at http://a:2479, which is none of these members"},
+		"another port":  {archive: settings("etcd3: {host: 'a:2479'}"), note: "uses etcd at http://a:2479, which matches no imported member"},
 		"another store": {archive: settings("zookeeper: {hosts: [a]}"), note: "keeps its state in zookeeper, not in etcd"},
 		"the v2 API":    {archive: settings("etcd: {host: a}"), note: "uses etcd's v2 API"},
 		"no unit":       {archive: "-- p/says/list-units --\n-- p/says/patronis --\n9\n", note: "no systemd unit was found that starts it"},
