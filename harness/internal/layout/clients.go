@@ -30,6 +30,7 @@ type Certificate struct {
 	CommonName string `yaml:"common-name"`
 	Refused    bool   `yaml:"refused,omitempty"` // etcd ends the TLS handshake
 	Private    bool   `yaml:"private,omitempty"` // only root, etcd's user and the backup job's user may read the key
+	Owner      string `yaml:"owner,omitempty"`   // like Private, but with this user in the place of the job's
 	IsAssumed  bool   `yaml:"-"`                 // cluster.yaml does not describe it
 }
 

@@ -167,7 +167,7 @@ type Member struct {
 	TLS                harness.TLSFiles // zero: none
 	// Clients has the paths at which the host gets clients' certificates: CA, ClientCert and ClientKey.
 	Clients []harness.TLSFiles
-	// OperatorKeys has the keys of Clients that cluster.yaml names. Every user may read them.
+	// OperatorKeys has the keys of Clients that cluster.yaml names. Every user may read them, unless Certificates says otherwise.
 	OperatorKeys []string
 	// ApplicationKeys has those of OperatorKeys that an application uses on any host.
 	ApplicationKeys []string

@@ -50,6 +50,7 @@ type PatroniNode struct {
 	Unit           string // such as patroni.service
 	Program        string // the path by which the unit starts Patroni
 	User           string // runs the unit
+	RunsAs         string // runs Patroni; it differs from User if the unit's command changes the user
 	WorkingDir     string
 	SettingsPath   string // the file or the directory that Patroni gets as its argument; "" if it has only variables
 	// Unsupported completes "Patroni ..." with why the node is in no cluster of Patronis, or is "".
@@ -62,9 +63,10 @@ type PatroniNode struct {
 	EtcdUser, EtcdPassword string           // "": it does not log in with a password
 	TLS                    harness.TLSFiles // CA, ClientCert and ClientKey for etcd
 
-	Settings      PatroniSettings
-	SettingsFiles []string          // the files at SettingsPath, in the order in which Patroni reads them
-	Variables     map[string]string // the setting of each PATRONI_ variable of the unit
+	Settings         PatroniSettings
+	SettingsFiles    []string          // the files at SettingsPath, in the order in which Patroni reads them
+	EnvironmentFiles []string          // those of the unit that exist
+	Variables        map[string]string // the setting of each PATRONI_ variable of the unit
 }
 
 // Patronis returns the clusters of Patroni among the hosts' services, by prefix.
@@ -132,9 +134,20 @@ func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
 	}
 
 	p = PatroniNode{Host: n.Host, Hostname: n.Hostname, Unit: unit, User: cmp.Or(s.last("User").value, "root")}
-	p.Program, p.SettingsPath = n.findPatroniCall(args)
+	p.Program, p.SettingsPath, p.RunsAs = n.findPatroniCall(args)
 	if p.Program == "" {
 		return p, false
+	}
+	switch {
+	case p.User != "root":
+		p.RunsAs = p.User
+	case !IsUserName(p.RunsAs) || p.RunsAs == "root": // PostgreSQL refuses root, so the command changes the user in another way
+		p.RunsAs = "postgres"
+	}
+	for _, a := range s["EnvironmentFile"] {
+		for _, f := range n.glob(strings.TrimPrefix(a.value, "-")) {
+			p.EnvironmentFiles = append(p.EnvironmentFiles, f.Path)
+		}
 	}
 	p.WorkingDir = path.Join("/", strings.TrimLeft(s.last("WorkingDirectory").value, "-~"))
 	if p.SettingsPath != "" && !path.IsAbs(p.SettingsPath) {
@@ -165,8 +178,9 @@ func packagedPatroniUnit(unit string) (_ File, found bool) {
 	return File{Path: "/usr/lib/systemd/system/" + unit, Content: []byte(text)}, true
 }
 
-// findPatroniCall returns the program and the argument of Patroni in a command line, or in the shell script that it runs.
-func (n *node) findPatroniCall(args []string) (program, settings string) {
+// findPatroniCall returns the program and the argument of Patroni in a command line, or in the shell script that it runs. user is
+// the one that a wrapper such as runuser changes to.
+func (n *node) findPatroniCall(args []string) (program, settings, user string) {
 	calls := shellscan.Of(args)
 	if script, found := n.file(etcdstart.FileOf(args)); found && !IsPatroniProgram(script.Path) {
 		calls = append(calls, shellscan.Calls(script.text())...)
@@ -181,8 +195,9 @@ func (n *node) findPatroniCall(args []string) (program, settings string) {
 			settings = path.Clean(rest[0])
 		}
 		program = words[at]
+		user = call.User
 	}
-	return program, settings
+	return program, settings, user
 }
 
 // IsPatroniProgram reports whether a path has the name of Patroni's program.
@@ -250,20 +265,20 @@ func (p PatroniNode) Address(section string) (host, port string) {
 	return host, cmp.Or(u.Port(), map[string]string{"restapi": "8008", "postgresql": "5432"}[section])
 }
 
-// SecretFiles returns the paths of the node's settings, and of its key for etcd.
+// SecretFiles returns the paths of the node's settings and environment files, and of its key for etcd.
 func (p PatroniNode) SecretFiles() []string {
+	names := slices.Concat(p.SettingsFiles, p.EnvironmentFiles)
 	if key := cmp.Or(p.TLS.ClientKey, p.TLS.ClientCert); path.IsAbs(key) {
-		return append(slices.Clone(p.SettingsFiles), key)
+		return append(names, key)
 	}
-	return p.SettingsFiles
+	return names
 }
 
 // PatroniReaders returns the users who may read a file besides root, if it is one of Patroni's SecretFiles and not Readable.
-// PostgreSQL does not run as root, so a unit of root changes to a user that we do not know. Its files stay readable.
 func (m Member) PatroniReaders(name string) (users []string) {
 	for _, p := range m.PatroniNodes() {
-		if p.User != "root" && slices.Contains(p.SecretFiles(), name) && !slices.Contains(m.Readable, name) {
-			users = append(users, p.User)
+		if slices.Contains(p.SecretFiles(), name) && !slices.Contains(m.Readable, name) {
+			users = append(users, p.RunsAs)
 		}
 	}
 	return slices.Compact(slices.Sorted(slices.Values(users)))

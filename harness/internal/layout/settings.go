@@ -260,6 +260,7 @@ func (c *Cluster) checkValues(s settings) (errs []error) {
 		}
 		for _, c := range host.Certificates {
 			checkFiles("certificates", ClientFiles{c.CA, c.Cert, c.Key})
+			check("owner", IsUserName, "a valid user name", cmp.Or(c.Owner, "root"))
 		}
 		check("readable", path.IsAbs, "an absolute path", host.Readable...)
 		check("aliases", hostName.MatchString, "a valid host name", host.Aliases...)

@@ -1,6 +1,7 @@
 package layout
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -51,6 +52,12 @@ func (s *Survey) Has(pattern string) bool { return len(s.node().scratch().glob(p
 func (s *Survey) HasUnit(unit string) bool {
 	_, err := s.node().scratch().readService(unit)
 	return err == nil
+}
+
+// UserOf returns the user who runs a collected unit.
+func (s *Survey) UserOf(unit string) string {
+	lines, _ := s.node().scratch().readService(unit) // a missing unit has no lines
+	return cmp.Or(lines.last("User").value, "root")
 }
 
 // Files returns the collected files, by name.

@@ -57,7 +57,7 @@ func hasTestDatabase(m layout.Member) bool { return m.System.Patroni != "" }
 
 // preparePatroni returns the commands that create what a node's unit needs besides its files.
 func preparePatroni(p layout.PatroniNode, m layout.Member) string {
-	script := call("prepare_database", p.User, p.DataDir())
+	script := call("prepare_database", p.RunsAs, p.DataDir())
 	if path.IsAbs(p.Program) {
 		script += call("link_program", p.Program, "/usr/bin/patroni")
 		script += call("link_program", path.Join(path.Dir(p.Program), "patronictl"), "/usr/bin/patronictl")
@@ -70,10 +70,11 @@ func preparePatroni(p layout.PatroniNode, m layout.Member) string {
 	return script + call("mkdir -p", p.WorkingDir)
 }
 
-// protectPatroniSettings returns the commands that leave Patroni's settings to its user. They follow the creation of the users.
+// protectPatroniSettings returns the commands that leave Patroni's settings and environment files to its user. They follow the
+// creation of the users.
 func protectPatroniSettings(m layout.Member) (script string) {
 	for _, p := range m.PatroniNodes() {
-		for _, name := range p.SettingsFiles {
+		for _, name := range slices.Concat(p.SettingsFiles, p.EnvironmentFiles) {
 			if users := m.PatroniReaders(name); len(users) == 1 {
 				script += call("make_private", users[0], name)
 			}
@@ -106,7 +107,7 @@ func patroniFacts(cluster layout.Patroni, machines []layout.Member) []byte {
 	}
 	needsEveryReplica := settings.IsOn("bootstrap.dcs.synchronous_mode_strict") && synchronous >= len(names)-1
 	return fmt.Appendf(nil, "PGUSER=%s PGHOST=%s PGPORT=%s\nservers=%s shares_hosts=%t needs_replica=%t\n",
-		words.SingleQuote(cmp.Or(settings["postgresql.authentication.superuser.username"], cluster.Nodes[0].User)),
+		words.SingleQuote(cmp.Or(settings["postgresql.authentication.superuser.username"], cluster.Nodes[0].RunsAs)),
 		words.SingleQuote(strings.Join(hosts, ",")), words.SingleQuote(strings.Join(ports, ",")),
 		words.SingleQuote(strings.Join(servers, " ")), sharesHosts, needsEveryReplica)
 }

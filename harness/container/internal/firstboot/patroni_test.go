@@ -105,7 +105,6 @@ func TestOnlyPatronisUserCanReadItsSettings(t *testing.T) {
 		"with a test database":  {func(*layout.Member) {}, true},
 		"installed by the user": {func(m *layout.Member) { m.System.Patroni = "" }, true},
 		"stated to be readable": {func(m *layout.Member) { m.Readable = []string{"/etc/db.yml"} }, false},
-		"with an unknown user":  {func(m *layout.Member) { m.Files[0].Content = []byte("[Service]\n" + patroniStart) }, false},
 	} {
 		host := patroniHost("a", patroniStart, productionSettings)
 		c.change(&host)
@@ -118,5 +117,29 @@ func TestOnlyPatronisUserCanReadItsSettings(t *testing.T) {
 		if got := strings.Contains(cmp.Or(afterUsers, setup.Script), call("make_private", "postgres", "/etc/db.yml")); got != c.isPrivate {
 			t.Errorf("%s: the settings are private: got %t, want %t", name, got, c.isPrivate)
 		}
+	}
+}
+
+func TestPatronisEnvironmentFilesArePrivate(t *testing.T) {
+	host := patroniHost("a", patroniStart+"EnvironmentFile=-/etc/db/*.env\nEnvironmentFile=-/etc/absent\n", productionSettings)
+	host.Files = append(host.Files, layout.File{Path: "/etc/db/a.env"}, layout.File{Path: "/etc/db/open.env"})
+	host.Readable = []string{"/etc/db/open.env"}
+	wantText(t, protectPatroniSettings(host), []string{call("make_private", "postgres", "/etc/db/a.env")}, []string{"open.env", "absent"})
+}
+
+func TestTheFilesOfAUnitOfRootBelongToTheUserThatItChangesTo(t *testing.T) {
+	for start, user := range map[string]string{
+		"/usr/sbin/runuser -u pg -- /usr/bin/patroni /etc/db.yml": "pg",
+		"/bin/su - pg -c '/usr/bin/patroni /etc/db.yml'":          "pg",
+		"/usr/bin/patroni /etc/db.yml":                            "postgres",
+	} {
+		host := patroniHost("a", "", productionSettings)
+		host.Files[0].Content = []byte("[Service]\nExecStart=" + start + "\n")
+		setup, err := Setup(host, []layout.Member{host, etcdMember}, SSH{User: "ops"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, commands, _ := strings.Cut(setup.Script, patroniScript)
+		wantText(t, commands, []string{call("prepare_database", user, "/srv/pg"), call("make_private", user, "/etc/db.yml")}, nil)
 	}
 }

@@ -38,7 +38,7 @@ func testSettings(p layout.PatroniNode, machines []layout.Member) map[string]any
 		"bootstrap.dcs.ttl":                              30, // Patroni's default; it cannot bootstrap without this section
 		"watchdog.mode":                                  "off",
 	}
-	if p.User != "postgres" { // only that user can write to Debian's directory
+	if p.RunsAs != "postgres" { // only that user can write to Debian's directory
 		settings["postgresql.parameters.unix_socket_directories"] = "/tmp"
 	}
 	for key, value := range p.Settings {

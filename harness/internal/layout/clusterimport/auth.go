@@ -23,6 +23,7 @@ type logins struct {
 	candidates   []harness.TLSFiles   // for operator
 	operator     harness.TLSFiles     // the certificate of the operator's tools
 	certificates []layout.Certificate // those of the applications and jobs
+	jobClients   []jobClient
 
 	knowsOperator, knowsCertificates    bool
 	authError, peersError, versionError error    // why these are unknown
@@ -32,6 +33,12 @@ type logins struct {
 // doubt records a login that could not be confirmed. An import and a diff both show it as a note.
 func (n *node) doubt(format string, args ...any) {
 	n.doubts = append(n.doubts, fmt.Sprintf(format, args...))
+	n.note(format, args...)
+}
+
+// refuse records a login that has failed. An import shows it as a note, and a diff as a difference.
+func (n *node) refuse(format string, args ...any) {
+	n.refusals = append(n.refusals, fmt.Sprintf(format, args...))
 	n.note(format, args...)
 }
 
@@ -160,7 +167,7 @@ func (h hostComparison) compareLogins() {
 		h.all.note(h.finding("%s", text))
 	}
 	for _, text := range h.node.refusals {
-		h.all.differ(h.finding("%s", text), "correct the application's certificate or password, because it cannot log in again after a recovery")
+		h.all.differ(h.finding("%s", text), "correct the client's certificate, key or password, because it cannot log in to etcd")
 	}
 }
 

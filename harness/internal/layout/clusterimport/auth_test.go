@@ -81,7 +81,8 @@ func startSecuredEtcd(t *testing.T, flags ...string) securedEtcd {
 	t.Cleanup(func() { must(t, cluster.Stop()) })
 
 	for _, args := range [][]string{
-		{"user", "add", "root:" + rootPassword}, {"user", "add", "patroni:" + patroniPassword}, {"user", "grant-role", "root", "root"}, {"auth", "enable"},
+		{"user", "add", "root:" + rootPassword}, {"user", "add", "patroni:" + patroniPassword}, {"user", "grant-role", "root", "root"},
+		{"user", "add", "job:R1ght-77"}, {"user", "grant-role", "job", "root"}, {"auth", "enable"},
 	} {
 		etcdctl, err := localetcd.Tool("etcdctl", append(args, "--endpoints="+clientURL, "--dial-timeout=1m", "--command-timeout=1m",
 			"--cacert=a/pki/ca.crt", "--cert=a/pki/a.crt", "--key=a/pki/a.key")...)
@@ -226,4 +227,65 @@ func TestTheCertificateOfABackupJobIsRecorded(t *testing.T) {
 		layout.Certificate{CA: "/pki/ca.crt", Cert: "/closed/backup.crt", Key: "/closed/backup.key", CommonName: "root", Private: true}))
 	g.Expect(c.Members[0].OperatorTLS.ClientCert).To(Equal("/closed/backup.crt"), "the only one that logs in")
 	wantDiff(t, DiffOptions{})
+}
+
+func TestThePasswordOfABackupJobIsTried(t *testing.T) {
+	e := startSecuredEtcd(t)
+	e.issue("a/pki/job", "")
+	const save = "etcdctl --cacert=/pki/ca.crt --cert=/pki/job.crt --key=/pki/job.key"
+	const job = "the login of the backup job /etc/cron.d/etcd"
+	edit(t, "a/etc/cron.d/etcd", "", "@daily root /opt/save\n")
+	edit(t, "a/opt/save", "", "#!/bin/sh\nexport ETCDCTL_USER='root:Wr0ng-77'\n"+save+" snapshot save /srv/etcd.db\n")
+	text, _ := importBoth(t)
+	wantIn(t, text, "etcd refuses "+job, "authentication failed")
+	wantNotIn(t, text+content("arguments"), "Wr0ng-77")
+	wantDiff(t, DiffOptions{}, "differs a: etcd refuses "+job)
+
+	edit(t, "a/opt/save", "root:Wr0ng-77", "patroni:"+patroniPassword)
+	text, _ = importBoth(t)
+	wantIn(t, text, "etcd refuses "+job, "permission denied") // a snapshot needs the role root
+
+	edit(t, "a/opt/save", "patroni:"+patroniPassword, "job:R1ght-77")
+	text, _ = importBoth(t)
+	wantIn(t, text, job+" to etcd works")
+	wantNotIn(t, text+content("arguments"), "R1ght-77")
+	wantDiff(t, DiffOptions{})
+
+	for _, change := range [][2]string{{"'job:R1ght-77'", `"root:$(cat /etc/secret)"`}, {"'job:R1ght-77'", `job:R1ght\-77`}, {"snapshot", "--endpoints=b:1 snapshot"}} {
+		edit(t, "a/opt/save", change[0], change[1])
+		text, _ = importBoth(t)
+		wantIn(t, text, "could not try "+job)
+		edit(t, "a/opt/save", change[1], change[0])
+	}
+}
+
+func TestAKeyThatABackupJobCannotReadIsReportedAndRecorded(t *testing.T) {
+	const save = "etcdctl --cacert=/pki/ca.crt --cert=/pki/job.crt --key=/pki/job.key snapshot save /srv/etcd.db\n"
+	for job, files := range map[string]map[string]string{
+		"/etc/cron.d/etcd": {"a/etc/cron.d/etcd": "@daily backup " + save},
+		"etcd-save.timer": {
+			"a/etc/systemd/system/etcd-save.service": "[Service]\nUser=backup\nExecStart=/usr/bin/" + save,
+			"a/etc/systemd/system/etcd-save.timer":   "[Timer]\nOnCalendar=daily\n",
+			"a/says/list-units":                      "etcd-save.service loaded inactive dead\n",
+		},
+	} {
+		t.Run(job, func(t *testing.T) {
+			e := startSecuredEtcd(t)
+			g := NewWithT(t)
+			e.issue("a/pki/job", "root")
+			for name, text := range files {
+				edit(t, name, "", text)
+			}
+			edit(t, "a/says/unreadable-by-backup", "", "/pki/job.key\n")
+
+			text, c := importBoth(t)
+			wantIn(t, text, "the backup job "+job+" runs as backup, who cannot read its key /pki/job.key")
+			g.Expect(c.Members[0].Certificates).To(ConsistOf(HaveField("Owner", Not(BeEmpty()))))
+			wantDiff(t, DiffOptions{}, "differs a: the backup job "+job+" runs as backup")
+
+			must(t, os.Remove("a/says/unreadable-by-backup"))
+			wantDiff(t, DiffOptions{Update: true}, "updated a: the certificates of applications and jobs")
+			wantNotIn(t, content("out/cluster.yaml"), "owner:")
+		})
+	}
 }

@@ -99,6 +99,8 @@ func (n *node) addCronJob(cron layout.File) {
 		}
 		n.addFiles(scripts)
 		job.Lines = append(job.Lines, entry.Line)
+		own := layout.File{Path: cron.Path, Content: []byte(linesOf(cron, entry.Line))}
+		n.jobClients = append(n.jobClients, jobClient{name: cron.Path, user: entry.User, files: append(scripts, own)})
 		source = slices.Concat(source, entry.Env, []string{entry.Command, joinContents(scripts)})
 	}
 	if len(job.Lines) == 0 {
@@ -115,6 +117,13 @@ func (n *node) addCronJob(cron layout.File) {
 	}
 	job.Files = backupLocations(strings.Join(source, "\n"))
 	n.jobs = append(n.jobs, job)
+}
+
+// linesOf returns the line of an entry in a cron file, and the variables above it.
+func linesOf(cron layout.File, entry int) string {
+	lines := strings.Split(string(cron.Content), "\n")
+	variables := slices.DeleteFunc(slices.Clone(lines[:entry-1]), func(line string) bool { return !cronVariable.MatchString(line) })
+	return lines[entry-1] + "\n" + strings.Join(variables, "\n")
 }
 
 // isSharedCrontab reports whether a path is a cron file that may have the entries of other systems.
@@ -191,6 +200,7 @@ func (n *node) addTimerJob(service string) {
 		n.jobs = append(n.jobs, starterJob)
 		return
 	}
+	n.jobClients = append(n.jobClients, jobClient{name: timer, user: probe.UserOf(service), files: probe.Files()})
 	n.jobs = append(n.jobs, backupJob{Timer: timer, Files: backupLocations(joinContents(probe.Files()))})
 }
 

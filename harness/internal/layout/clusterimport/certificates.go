@@ -25,7 +25,7 @@ func (n *node) findCertificates() {
 	for _, p := range n.patronis {
 		add(p.TLS, false) // Patroni has its own user
 	}
-	for _, c := range n.certificatesInFiles() {
+	for _, c := range certificatesIn(n.survey.Files()) {
 		if !n.names(c.ClientKey) && isPath(c.ClientKey) {
 			readable, _ := n.shell.try(listReadable, path.Dir(c.ClientKey))
 			add(c, !slices.Contains(strings.Split(readable.text(), "\n"), c.ClientKey))
@@ -76,9 +76,9 @@ func (n *node) addCertificate(c layout.Certificate) {
 // certificateOption matches a literal path in an option or a variable of etcdctl.
 var certificateOption = lazyregexp.New(`(?:--|ETCDCTL_)((?i:cacert|cert|key))[= ]+["']?(/[\w./@+-]+)(?:["'\s]|$)`)
 
-// certificatesInFiles returns the first certificate that each copied file gives to etcdctl, as a backup job does.
-func (n *node) certificatesInFiles() (all []harness.TLSFiles) {
-	for _, f := range n.survey.Files() {
+// certificatesIn returns the first certificate that each file gives to etcdctl, as a backup job does.
+func certificatesIn(files []layout.File) (all []harness.TLSFiles) {
+	for _, f := range files {
 		paths := map[string]string{}
 		for _, found := range slices.Backward(certificateOption.FindAllStringSubmatch(string(f.Content), -1)) {
 			paths[strings.ToLower(found[1])] = found[2]
@@ -127,8 +127,7 @@ func (n *node) tryPatroni(p layout.PatroniNode) {
 	// Only the response to a successful login has a token.
 	err = orUnexpected(err, strings.ReplaceAll(response, cmp.Or(secret, password.Redacted), password.Redacted))
 	if endsHandshake || isRefusal(err) {
-		n.refusals = append(n.refusals, fmt.Sprintf("etcd refuses the login of %s: %v", p.Unit, err))
-		n.note("%s", n.refusals[len(n.refusals)-1])
+		n.refuse("etcd refuses the login of %s: %v", p.Unit, err)
 		return
 	}
 	n.doubt("could not try the login of %s to etcd: %v", p.Unit, err)
@@ -168,6 +167,9 @@ func certificateItems(all []layout.Certificate) []string {
 		}
 		if c.Refused {
 			traits += ", refused"
+		}
+		if c.Owner != "" {
+			traits += ", only for " + c.Owner
 		}
 		if !c.IsAssumed {
 			texts = append(texts, fmt.Sprintf("%s (key %s, %s)", c.Cert, c.Key, traits))

@@ -50,7 +50,7 @@ var (
 	listDir     = command{"ls -A -- <DIR>", "the names of drop-ins, static Pods, scripts, cron files, programs and time zones", true}
 	resolvePath = command{"realpath -e -- <PATH>", "whether a file exists, and its path with symlinks resolved", true}
 	showStatus  = command{"stat -L -c '%f %s' -- <PATH>", "a file's mode and size", true}
-	showOwner   = command{"stat -c %U -- <DIR>", "the owner of the data directory", true}
+	showOwner   = command{"stat -c %U -- <PATH>", "the owner of the data directory, and of a key that a backup job cannot read", true}
 	countText   = command{"grep -c -I '' -- <PATH>", "whether a file is text", true}
 	countKeys   = command{"grep -c -a -E " + words.Quote(keyCues) + " -- <PATH>", "whether a file may contain a key", true}
 	countEtcd   = command{"grep -c -I -i etcd -- <PATH>", "whether a cron file mentions etcd", true}
@@ -68,6 +68,9 @@ var (
 
 	showCertificate = command{"sed -n '/^-----BEGIN CERTIFICATE-----/,/^-----/p' <PATH>", "the common name in an application's certificate", true}
 
+	testReadableBy = command{line: sudo + `-u <USER> /bin/sh -c 'test -r "$1" && echo yes || echo no' sh <PATH>`,
+		purpose: "whether the user of a backup job can read its key"}
+
 	askVersion = byCurl(" <URL>/version", "the version of the running etcd, and whether a certificate works")
 	askAuth    = byCurl(countKey+" <URL>/v3/kv/range", "whether etcd requires a login to count the key /")
 	askMembers = byCurl(" -d '{}' <URL>/v3/cluster/member/list", "the names of all members")
@@ -78,7 +81,7 @@ var (
 	}
 	authenticate   = byCurl(" -d @- <URL>/v3/auth/authenticate", "whether Patroni's login works; its password is the standard input")
 	showAuthStatus = byEtcdctl("auth status", "whether etcd requires a login, if curl cannot tell")
-	listRoles      = byEtcdctl("role list", "whether a certificate or your $ETCDCTL_USER has the role root; that variable is the standard input")
+	listRoles      = byEtcdctl("role list", "whether a certificate, a backup job's login or your $ETCDCTL_USER has the role root; a login is the standard input")
 
 	listPatronis  = command{line: "pgrep -f " + words.Quote(patroniProcess), purpose: "Patroni's processes"}
 	resolveName   = command{line: "getent ahostsv4 <NAME>", purpose: "whether a name in Patroni's settings is one of etcd's members"}
@@ -87,7 +90,7 @@ var (
 
 	commands = []command{
 		showName, showFullName, showUser, showConnection, listProcesses, showCgroup, listUnits, showUnit, listReadable, showVersion,
-		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState,
+		listUsers, listMounts, showPath, showSudoPath, showCron, showServicePath, listAfterDocker, showUnitState, testReadableBy,
 		askVersion.plain, askAuth.plain, askMembers.plain, askPeers.plain, authenticate.plain, showAuthStatus.plain, listRoles.plain,
 		askVersion.withTLS, askAuth.withTLS, askMembers.withTLS, askPeers.withTLS, authenticate.withTLS, showAuthStatus.withTLS, listRoles.withTLS,
 		listDir, resolvePath, showStatus, countText, countKeys, countEtcd, countSaves, readFile, showOwner, showCertificate,

@@ -43,6 +43,7 @@ func (n *node) askEtcd(auth string) {
 		n.findPeers()
 		n.addListedNames()
 	}
+	n.tryJobs()
 }
 
 // versionIn matches the version in etcd's answer, in the output of its program, and in the tag of an image.

@@ -41,7 +41,7 @@ func (n *node) findOperator() {
 // all others, so that a working choice never changes.
 func (n *node) findCandidates() (all []harness.TLSFiles) {
 	own := n.member.TLS
-	others := n.certificatesInFiles()
+	others := certificatesIn(n.survey.Files())
 	if dir := path.Dir(own.Cert); isPath(own.Cert) {
 		names := strings.Split(n.shell.ask(listDir, dir), "\n")
 		for _, key := range names {

@@ -197,7 +197,7 @@ func TestDiffFollowsPatroni(t *testing.T) {
 	edit(t, "p/etc/patroni_env.conf", "", "PATRONI_LOG_LEVEL=DEBUG\n")
 	edit(t, "q/srv/closed/patroni.dynamic.json", `"ttl": 30`, `"ttl": 60`)
 	edit(t, "q/says/patroni", "4.1.4", "4.1.5")
-	changes := []string{"p: /etc/patroni/config.yml differs", "p: /etc/patroni_env.conf is only on the node",
+	changes := []string{"p: /etc/patroni/config.yml differs", "p: /etc/patroni_env.conf is only on the node", "p: Patroni's files that need no sudo",
 		"q: /srv/closed/patroni.dynamic.json differs", "q: Patroni's version is 4.1.5"}
 	wantDiff(t, DiffOptions{}, prefixed("differs ", changes...)...)
 	wantDiff(t, DiffOptions{Update: true}, prefixed("updated ", changes...)...)

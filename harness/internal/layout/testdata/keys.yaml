@@ -84,6 +84,8 @@
     - key: hosts.NAME.certificates.private
       meaning: "`true` if only root, etcd's user and the backup job's user may read the key. Otherwise every user may, unless it is Patroni's."
       default: "`false`"
+    - key: hosts.NAME.certificates.owner
+      meaning: the only user besides root and etcd's who may read the key. The import sets it if the backup job's user cannot read the key.
     - key: hosts.NAME.certificates.refused
       meaning: "`true` if your etcd refuses the certificate in the TLS handshake. The drill's etcd then does so too."
       default: "`false`"
@@ -108,7 +110,7 @@
     - key: hosts.NAME.units
       meaning: additional services that run on this node
     - key: hosts.NAME.readable
-      meaning: the paths of those of [Patroni's settings and keys](cluster-directory.md#patroni) that a runbook can read without sudo
+      meaning: the paths of those of [Patroni's settings, environment files and keys](cluster-directory.md#patroni) that a runbook can read without sudo
     - key: hosts.NAME.system
       meaning: the keys of `system`. Each overrides the top-level value for this node.
 

@@ -162,6 +162,9 @@ func (p *Provider) giveKeysToUsers(ctx context.Context, h harness.Host) error {
 // keyUsers returns the users who need a private key, besides root and etcd's. The ssh user is left out even if it runs the
 // backup job, because a key is private if that user cannot read it.
 func (p *Provider) keyUsers(m layout.Member, c layout.Certificate) []string {
+	if c.Owner != "" {
+		return []string{c.Owner}
+	}
 	users := m.PatroniReaders(c.Key)
 	if m.Job != nil && c.Private {
 		others := []string{"root", m.User, cmp.Or(m.Login.User, p.layout.SSHUser)}
@@ -177,8 +180,8 @@ func (p *Provider) issueToWorkstation(ctx context.Context, h harness.Host) error
 }
 
 // placePair issues a certificate and writes it, its key and the CA certificate to the paths in places, which it returns. One
-// file may hold several of them. An application of the host gets its own certificate. Key files for which private returns
-// true are readable only by their owner, unless an application of an unknown user needs them.
+// file may hold several of them. An application of the host gets its own certificate. Its key is readable only by its owner
+// if its users are known. For any other key, private decides that.
 //
 // The CA key is written next to the CA certificate, so that a runbook can issue certificates. It must remain owned by root, so
 // its path is not returned.
@@ -188,10 +191,10 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 		return nil, err
 	}
 	ofApplications := map[string]pki.Pair{} // by the path of the key
-	shared := map[string]bool{}
+	hasKnownUsers := map[string]bool{}
 	own := p.layoutOf(h.Name())
 	for _, c := range own.Certificates {
-		shared[c.Key] = !c.Private && len(own.PatroniReaders(c.Key)) == 0
+		hasKnownUsers[c.Key] = c.Private || c.Owner != "" || len(own.PatroniReaders(c.Key)) > 0
 		if ofApplications[c.Key], err = p.issueLike(c, h, m, names); err != nil {
 			return nil, err
 		}
@@ -227,7 +230,11 @@ func (p *Provider) placePair(ctx context.Context, h harness.Host, m layout.Membe
 	}
 	for path, content := range files {
 		mode := fs.FileMode(0o644)
-		if bytes.Contains(content, []byte("PRIVATE KEY")) && private(path) && !shared[path] {
+		isPrivate, isApplications := hasKnownUsers[path]
+		if !isApplications {
+			isPrivate = private(path)
+		}
+		if isPrivate && bytes.Contains(content, []byte("PRIVATE KEY")) {
 			mode = 0o600
 		}
 		if err := h.Upload(ctx, path, mode, bytes.NewReader(content)); err != nil {

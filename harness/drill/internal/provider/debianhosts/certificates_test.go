@@ -45,6 +45,11 @@ func TestAPrivateKeyBelongsToItsUser(t *testing.T) {
 	}
 	readable := patroni
 	readable.Readable = []string{"/app.key"}
+	listed := func(m layout.Member) layout.Member {
+		m.OperatorKeys = []string{"/app.key"}
+		return m
+	}
+	owned := layout.Member{Job: &layout.HostJob{Users: []string{"backup"}}, Certificates: []layout.Certificate{{Cert: "/app", Key: "/app.key", Owner: "ops"}}}
 	jobOf := func(users ...string) layout.Member {
 		return layout.Member{Job: &layout.HostJob{Users: users}, Certificates: []layout.Certificate{{Cert: "/app", Key: "/app.key", Private: true}}}
 	}
@@ -56,6 +61,9 @@ func TestAPrivateKeyBelongsToItsUser(t *testing.T) {
 	}{
 		"Patroni's":               {patroni, true, "chmod g+r /app.key && chown -- postgres /app.key"},
 		"Patroni's, but readable": {readable, false, ""},
+		"Patroni's, and listed":   {listed(patroni), true, "chmod g+r /app.key && chown -- postgres /app.key"},
+		"a job's, and listed":     {listed(jobOf("backup")), true, "chmod g+r /app.key && chown -- backup /app.key"},
+		"not for the job's user":  {listed(owned), true, "chmod g+r /app.key && chown -- ops /app.key"},
 		"a job's":                 {jobOf("root", "backup", "backup"), true, "chmod g+r /app.key && chown -- backup /app.key"},
 		"a job's with two users":  {jobOf("backup", "upload"), true, "chmod a+r /app.key"},
 		"root's":                  {jobOf("root"), true, ""},

@@ -17,6 +17,12 @@ sudo)
     ! says sudo >&2 || exit 1
     echo 'sudo: unable to resolve host' >&2
     shift
+    if [ "$1" = -u ]; then # it asks whether this user can read the last argument
+        user=$2
+        shift $(($# - 1))
+        if [ "$1" = "$(says "unreadable-by-$user")" ]; then echo no; else echo yes; fi
+        exit
+    fi
     PATH=$fakes is_root=1 "$@"
     ;;
 uname) says uname || echo "${root##*/}" ;;
