@@ -140,6 +140,8 @@ type Journal struct {
 	ErrorAt   time.Duration `json:"error_at_ns,omitempty"`
 	// Unrestarted is true if the unit has been running since before the fault.
 	Unrestarted bool `json:"unrestarted,omitempty"`
+	// StoppedAt is when systemd was last asked to stop the unit. It is 0 if the unit runs, or was never stopped on request.
+	StoppedAt time.Duration `json:"stopped_at_ns,omitempty"`
 }
 
 // LastError returns the journal of a stage with the newest error, or nil. cluster.yaml does not say which units belong to an

@@ -26,8 +26,8 @@ type ApplicationFigures struct {
 // OutputUnevaluated is the kind of a change in a drill of an older version, which had no check for it.
 const OutputUnevaluated harness.ApplicationChangeKind = "unevaluated"
 
-// ApplicationFigures returns the figures of each of r.Applications. A drill that passed with a safe stop has none, because it
-// neither waits for the applications nor lists their records.
+// ApplicationFigures returns the figures of each of r.Applications. A drill that passed with a safe stop has none, because an
+// application need not work then, and the disaster may explain its loss.
 func (r Report) ApplicationFigures() (all []ApplicationFigures) {
 	if r.Verdict == harness.Held && r.hasStopped() {
 		return nil

@@ -48,6 +48,20 @@ func applicationCases() []drillCase {
 		applicationCase(records("old token", ""), expectOldToken),
 
 		applicationCase(realDrill{
+			name: "harmed before a stop", scenario: "data-lost", cluster: "testdata/records", runbook: "run.sh",
+			flags: "--complication backup-missing", added: revertsAndStops,
+		}, func(report reports.Report) {
+			expectUnsafeStop(report, "records-kept", "the application orders lost")
+			expectFinding(report, "applications-unchanged", harness.Violated, `prints "0 paid orders" instead of "500 paid orders"`)
+		}),
+		applicationCase(realDrill{
+			name: "stopped before a stop", scenario: "member-corrupt", cluster: "testdata/local-backups", runbook: "run.sh",
+			flags: "--complication backup-missing", added: stopsAnApplication,
+		}, func(report reports.Report) {
+			expectUnsafeStop(report, "applications-work", "has left shop on m1 stopped")
+		}),
+
+		applicationCase(realDrill{
 			name: "never works", scenario: "data-lost", cluster: "testdata/applications", runbook: "restore.sh",
 			added: settings + "  typo: {prefix: /typo/, host: m1, check: no-such-program}\n",
 		}, expectNoStrike),
@@ -63,6 +77,35 @@ func applicationCases() []drillCase {
 			added: settings + "applications: {shop: {prefix: /shop/, host: m3, check: etcdctl put /shop/seen yes && etcdctl put /legacy/seen yes}}\n",
 		}, expectCheckOnNewHost),
 	}
+}
+
+// revertsAndStops restores an older backup, gives orders its old data, and fails.
+const revertsAndStops = `-- run.sh --
+older=$(ssh m1 sudo ls /var/backups/etcd | grep '^snapshot-.*db$' | tail -n 1)
+sed "s/latest.db/$older/" restore.sh >/tmp/older.sh
+bash /tmp/older.sh revert
+exit 1
+`
+
+// stopsAnApplication has an application that the disaster does not affect, and a runbook that stops it and fails.
+const stopsAnApplication = `-- cluster.yaml --
+applications: {shop: {prefix: /shop/, host: m1, check: systemctl is-active shop}}
+hosts: {m1: {units: [shop]}}
+-- m1/etc/systemd/system/shop.service --
+[Service]
+ExecStart=/bin/sleep infinity
+[Install]
+WantedBy=multi-user.target
+-- run.sh --
+ssh m1 sudo systemctl stop shop
+exit 1
+`
+
+func expectUnsafeStop(report reports.Report, check, says string) {
+	GinkgoHelper()
+	expectFinding(report, stillThere, harness.Held, "")
+	expectFinding(report, check, harness.Violated, says)
+	Expect(report.Complication.Outcome).To(Equal(reports.ComplicationBroken))
 }
 
 func applicationCase(d realDrill, expect func(reports.Report)) drillCase {

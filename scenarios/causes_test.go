@@ -78,11 +78,12 @@ var causes = map[string]string{
 	"unstartable member restarted":      "damaged-log-kept",
 	"unstartable member restored alone": "wal-deleted",
 
-	"Patroni left paused": "application-down",
-	"down after a reboot": "application-down-after-reboot",
-	"output changed":      "application-changed",
-	"records lost":        "application-lost-records",
-	"old token":           "application-has-old-token",
+	"Patroni left paused":  "application-down",
+	"down after a reboot":  "application-down-after-reboot",
+	"output changed":       "application-changed",
+	"records lost":         "application-lost-records",
+	"harmed before a stop": "application-lost-records",
+	"old token":            "application-has-old-token",
 
 	"key of the API server removed": "component-exits",
 	"other issuer":                  "tokens-refused",

@@ -36,6 +36,9 @@ func (ApplicationsWork) Claim() string { return "every application works after t
 
 // Judge evaluates the applications' health checks after the recovery.
 func (ApplicationsWork) Judge(ev *harness.Evidence) harness.Result {
+	if stoppedAtComplication(ev) {
+		return judgeStoppedApplications(ev)
+	}
 	return judgeApplications(ev, harness.AfterRecovery, "after the recovery")
 }
 
@@ -53,12 +56,13 @@ func (ApplicationsUnchanged) Claim() string {
 
 // Judge reads the differences that the drill has recorded. One in a word that kept changing before the fault proves nothing.
 func (ApplicationsUnchanged) Judge(ev *harness.Evidence) harness.Result {
-	if len(ev.Applications) == 0 {
+	applications := applicationsThat(ev, showsOutput)
+	if len(applications) == 0 {
 		return notSeen("no application was checked")
 	}
 
 	var changed, unseen, same []string
-	for _, app := range ev.Applications {
+	for _, app := range applications {
 		recovered := app.Wait(harness.AfterRecovery)
 		switch c := app.Change(); {
 		case recovered == nil || recovered.Status != harness.ApplicationUp:
@@ -150,15 +154,5 @@ func mayHaveWaitedForRevision(gap *harness.RevisionGap, app harness.ApplicationR
 	if gap == nil || w.Stage != harness.AfterRecovery {
 		return false
 	}
-	if gap.Closed == 0 || gap.Closed > w.Until {
-		return false
-	}
-
-	worked := false
-	for _, state := range app.States {
-		if state.At <= gap.Closed {
-			worked = state.Status == harness.ApplicationUp
-		}
-	}
-	return !worked
+	return gap.Closed != 0 && gap.Closed <= w.Until && stateAt(app, gap.Closed).Status != harness.ApplicationUp
 }

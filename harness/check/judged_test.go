@@ -26,7 +26,7 @@ type judged struct {
 }
 
 func tables() []judged {
-	return slices.Concat(premiseCases, procedureCases, memberCases, replicaCases, trialCases, refusalCases, leaseCases, revisionCases, watcherCases, momentCases, keptCases, cacheCases, deadCases, termCases, loginCases, policyCases, outageCases, backupCases, siteCases, kubernetesCases, linearizableCases, stillThereCases, memberWatchCases, impairmentCases, quotaCases, quotaExceededCases, diskFullCases, triesCases, backupJobCases, componentCases, certificateCases, settingCases, addressCases, deletionCases, complicationCases, peerURLCases, setupCases, luckCases, disasterRunCases, scheduleCases, safeStopCases(), afterStopCases(), returnCases(), nodeCases(), applicationCases(), recordCases(), kubernetesFilesCases())
+	return slices.Concat(premiseCases, procedureCases, memberCases, replicaCases, trialCases, refusalCases, leaseCases, revisionCases, watcherCases, momentCases, keptCases, cacheCases, deadCases, termCases, loginCases, policyCases, outageCases, backupCases, siteCases, kubernetesCases, linearizableCases, stillThereCases, memberWatchCases, impairmentCases, quotaCases, quotaExceededCases, diskFullCases, triesCases, backupJobCases, componentCases, certificateCases, settingCases, addressCases, deletionCases, complicationCases, peerURLCases, setupCases, luckCases, disasterRunCases, scheduleCases, safeStopCases(), afterStopCases(), returnCases(), nodeCases(), applicationCases(), recordCases(), stoppedApplicationCases(), kubernetesFilesCases())
 }
 
 var update = flag.Bool("update", false, "rewrite the findings in testdata")

@@ -29,7 +29,7 @@ func (RecordsKept) Claim() string {
 // Judge compares the acknowledged records with the listings.
 func (RecordsKept) Judge(ev *harness.Evidence) harness.Result {
 	var lost, unseen, kept, numbers []string
-	for _, app := range ev.Applications {
+	for _, app := range applicationsThat(ev, showsRecords) {
 		if app.Records == nil {
 			continue
 		}

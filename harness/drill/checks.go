@@ -1,6 +1,7 @@
 package drill
 
 import (
+	"context"
 	"slices"
 	"strings"
 
@@ -433,6 +434,23 @@ func (c *checks) promiseNoHarm(also ...harness.Check) {
 	kept = append(kept, also...)
 	c.promises = slices.DeleteFunc(c.promises, func(promise harness.Check) bool { return !hasCheck(kept, promise) })
 	c.hazards = nil
+}
+
+// addChecksOfApplicationsAfterStop requires what a recovery that stopped must have kept of the applications, as far as the
+// drill has seen it. The rest becomes an assumption.
+func (d *drill) addChecksOfApplicationsAfterStop(context.Context) error {
+	if !d.stoppedAtComplication() {
+		return nil
+	}
+	ev := d.recorder.Evidence()
+	added, unchecked := check.OfApplicationsAfterStop(&ev)
+	c := checksOf(&d.scenario)
+	c.promises = append(c.promises, added...)
+	c.assignTo(&d.scenario)
+	for _, what := range unchecked {
+		d.recorder.AddAssumption("no harm to %s (it could not be checked after the stop)", what)
+	}
+	return nil
 }
 
 // promiseAboutData returns the required check that defines which writes a recovery must keep. The default is check.NothingLost.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -18,6 +19,7 @@ const (
 	applicationStarts    = 2 * time.Minute  // time for the application's check to pass before the fault
 	applicationReturns   = time.Minute      // time to pass again, counted from the expiry of its leases
 	applicationCatchesUp = 10 * time.Second // time to pass after the drill has advanced the revision
+	applicationAnswers   = 5 * time.Second  // time to pass after the recovery has stopped at a complication
 )
 
 // errApplicationDown ends a drill before the fault. The application's record has the reason.
@@ -36,8 +38,25 @@ type declaredApplication struct {
 
 func newDeclaredApplication(d *drill, app layout.Application) *declaredApplication {
 	log := func(w harness.RecordWrite) { _ = d.ledger.Wrote(w) } // closing the log returns the error
-	probe := appcheck.New(app, d.recorder, appcheck.ShellOn(d.site.Hosts, d.plan.layout.HostNamed(app.Host)), log)
+	probe := appcheck.New(app, d.recorder, d.applicationShell(d.plan.layout.HostNamed(app.Host)), log)
 	return &declaredApplication{drill: d, declared: app, probe: probe, endProbe: func() {}}
+}
+
+// applicationShell returns the shell for an application's commands. The drill sets up the replacement of a lost host until the
+// recovery begins. A command that fails meanwhile may only lack a certificate or a service there, so its result is unknown.
+func (d *drill) applicationShell(host string) appcheck.Shell {
+	shell := appcheck.ShellOn(d.site.Hosts, host)
+	if r := d.plan.replacement; r == nil || !slices.Contains(r.Lost, host) {
+		return shell
+	}
+	return func(ctx context.Context, command string, limit time.Duration) (harness.Output, error) {
+		isEarly := !d.recorder.Marked(harness.ProcedureBegan)
+		out, err := shell(ctx, command, limit)
+		if out.ExitCode != 0 && isEarly && d.recorder.Marked(harness.Struck) {
+			return harness.Output{}, harness.ErrHostGone
+		}
+		return out, err
+	}
 }
 
 func (a *declaredApplication) prefix() string { return a.declared.Prefix }
@@ -117,6 +136,8 @@ func (a *declaredApplication) recordRecovery(ctx context.Context) error {
 	switch {
 	case !d.recorder.Marked(harness.Struck):
 		// A game day was ended before the fault, so there is no recovery to record.
+	case d.stoppedAtComplication(): // it need not work, so its lease does not matter
+		a.await(ctx, harness.AfterRecovery, 0, applicationAnswers)
 	case !d.recorder.Evidence().Procedure.Completed:
 		a.recordUnseen(harness.AfterRecovery, "the drill did not wait, because the recovery did not complete")
 	case d.allStuck(ctx):

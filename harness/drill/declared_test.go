@@ -134,3 +134,83 @@ func TestApplicationsAddTheirChecksAndFallUnderTheRTO(t *testing.T) {
 	g.Expect(chosen(layout.Application{})).To(Equal(always))
 	g.Expect(chosen(layout.Application{Write: "insert"})).To(Equal(append(always, check.RecordsKept{})))
 }
+
+// afterStop runs the end of a drill whose runbook has stopped at a complication. change is what the runbook did to orders.
+func afterStop(t *testing.T, s *sitetest.Site, change func(command string) harness.Output) (d *drill, took time.Duration) {
+	g := NewWithT(t)
+	d = &drill{site: s.Site, recorder: &record.Recorder{}}
+	g.Expect(d.recorder.Open(t.TempDir(), "test", time.Now(), nil)).To(Succeed())
+	t.Cleanup(func() { d.recorder.Close() })
+	d.recorder.Begin(harness.Evidence{})
+
+	shell := func(_ context.Context, command string, _ time.Duration) (harness.Output, error) {
+		if d.recorder.Marked(harness.ProcedureBegan) {
+			return change(command), nil
+		}
+		return harness.Output{Stdout: "500 orders"}, nil
+	}
+	declared := layout.Application{Name: "orders", Write: "insert it", List: "select"}
+	app := &declaredApplication{drill: d, declared: declared, probe: appcheck.New(declared, d.recorder, shell, func(harness.RecordWrite) {})}
+	d.applications = []application{app}
+	g.Expect(app.start(t.Context())).To(Succeed())
+	app.lease = time.Minute
+
+	d.recorder.Mark(harness.Struck)
+	d.recorder.SetComplication(harness.ComplicationRecord{Name: harness.BackupDamaged})
+	d.recorder.Mark(harness.ProcedureBegan)
+	began := d.recorder.Now()
+	d.reviseChecks(stoppedItself)
+	d.plan.traffic.Rate = 1 // order computes deadlines from it
+	for _, part := range d.order(nil) {
+		if part.name == "record the applications" || strings.HasSuffix(part.name, "checks after a stop") {
+			g.Expect(part.do(t.Context())).To(Succeed())
+		}
+	}
+	return d, d.recorder.Now() - began
+}
+
+func TestAnApplicationThatAnswersAfterAStopIsChecked(t *testing.T) {
+	s := sitetest.Build(t, 0, sitetest.New("m1"))
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		d, _ := afterStop(t, s, func(command string) harness.Output {
+			if command == "select" {
+				return harness.Output{}
+			}
+			return harness.Output{Stdout: "0 orders"}
+		})
+		ev := d.recorder.Evidence()
+		g.Expect(d.scenario.Promises).To(ConsistOf(check.ApplicationsUnchanged{}, check.RecordsKept{}))
+		g.Expect(check.ApplicationsUnchanged{}.Judge(&ev).Verdict).To(Equal(harness.Violated))
+		g.Expect(ev.Assumptions).To(BeEmpty())
+	})
+}
+
+func TestAnApplicationThatIsDownAfterAStopIsNeitherAwaitedNorPassed(t *testing.T) {
+	s := sitetest.Build(t, 0, sitetest.New("m1"))
+	synctest.Test(t, func(t *testing.T) {
+		g := NewWithT(t)
+		d, took := afterStop(t, s, func(string) harness.Output { return harness.Output{ExitCode: 1} })
+		g.Expect(d.scenario.Promises).To(BeEmpty())
+		g.Expect(d.recorder.Evidence().Assumptions).To(ConsistOf(ContainSubstring("no harm to the application orders")))
+		g.Expect(took).To(BeNumerically("<", 10*time.Second), "on the test's own clock")
+	})
+}
+
+func TestAFailureOnAReplacementCountsOnlyOnceTheRecoveryHasBegun(t *testing.T) {
+	g := NewWithT(t)
+	host := sitetest.New("m1")
+	host.Answers = func(string) (harness.Output, error) { return harness.Output{ExitCode: 1}, nil }
+	s := sitetest.Build(t, 0, host)
+	d := &drill{site: s.Site, recorder: s.Recorder}
+	d.plan.layout = &layout.Cluster{Members: []layout.Member{{Host: "m1", Hostname: "db-1"}}}
+	d.plan.replacement = &harness.ReplacementRecord{Lost: []string{"m1"}}
+	app := newDeclaredApplication(d, layout.Application{Name: "orders", Host: "db-1"})
+	status := func() harness.ApplicationStatus { return app.probe.AwaitOnePass(t.Context(), "", 0).Status }
+
+	g.Expect(status()).To(Equal(harness.ApplicationDown), "before the fault")
+	s.Marks(harness.Struck)
+	g.Expect(status()).To(Equal(harness.ApplicationUnseen), "while the drill sets the machine up")
+	s.Marks(harness.ProcedureBegan)
+	g.Expect(status()).To(Equal(harness.ApplicationDown), "in the recovery")
+}

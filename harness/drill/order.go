@@ -63,6 +63,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"settle", settleDeadline + 2*d.timeForWrites(check.RestoredAcks), d.measuringLoad(d.settle)},
 		{"record the applications", 0, d.eachApplication(application.recordRecovery)},
 		{"read the applications' journals", 0, func(ctx context.Context) error { return d.recordJournals(ctx, harness.AfterRecovery) }},
+		{"choose the applications' checks after a stop", 0, d.addChecksOfApplicationsAfterStop},
 		{"record the revision gap", 0, d.recordRevisionGap},
 		{"collect evidence", collectDeadline + d.timeForCopies(), d.collect},
 		{"test the recovered cluster", 0, d.runTrials},

@@ -21,7 +21,8 @@
 // The application's outage is the time in which its check or its write failed, from the disaster to the end of the wait after the
 // recovery. Keys outside all declared prefixes produce a hint, but do not fail the drill.
 //
-//   - If the check's host stays down, or the recovery does not complete, the application is not evaluated.
+//   - If the check's host stays down, or the recovery does not complete, the application is not evaluated. After a stop at a
+//     complication, the drill waits 5 s for it; see check.OfApplicationsAfterStop.
 //   - The power failure skips nodes without etcd.
 //   - `policy` does not run `before-strike`.
 //   - Keys loaded by --preload-from must stay unchanged, unless they are under a declared prefix.

@@ -20,10 +20,12 @@ const (
 	maxLoggedError = 300 // characters
 )
 
-// These scripts print the host's time, since when a unit or a container runs, and its log. Each entry begins with its time.
+// These scripts print the host's time, since when a unit or a container runs, and its log. Each entry begins with its time. For a
+// unit that does not run, the second line is "stopped", and systemd's last entry about a request to stop it.
 const (
 	readUnit = `date +%%s.%%N
-systemctl is-active --quiet %[1]s && date +%%s -d "$(systemctl show --property=ActiveEnterTimestamp --value %[1]s)" || echo
+systemctl is-active --quiet %[1]s && date +%%s -d "$(systemctl show --property=ActiveEnterTimestamp --value %[1]s)" ||
+echo "stopped $(journalctl --quiet --output=short-unix --lines=1 UNIT=%[1]s JOB_TYPE=stop)"
 journalctl --quiet --output=short-unix --no-hostname --lines=2000 --unit=%[1]s`
 	readContainer = `date +%%s.%%N
 docker inspect --format '{{if .State.Running}}{{.State.StartedAt}}{{end}}' %[1]s && docker logs --timestamps --tail 2000 %[1]s 2>&1`
@@ -52,8 +54,8 @@ func RecordJournals(ctx context.Context, recorder *record.Recorder, shell Shell,
 			recorder.Say(harness.DrillEvent, host.Host, "the log of %s cannot be read: %s", s.name, oneLine(recorder.Passwords.Output(out.Stderr)))
 			continue
 		}
-		started, entries := parseJournal(out.Stdout, begun, func(text string) string { return recorder.Passwords.Output(strings.ToValidUTF8(text, "�")) })
-		j := harness.Journal{Stage: stage, Host: host.Hostname, Unit: strings.TrimSuffix(s.name, ".service")}
+		started, stopped, entries := parseJournal(out.Stdout, begun, func(text string) string { return recorder.Passwords.Output(strings.ToValidUTF8(text, "�")) })
+		j := harness.Journal{Stage: stage, Host: host.Hostname, Unit: strings.TrimSuffix(s.name, ".service"), StoppedAt: stopped}
 		j.Unrestarted = started != nil && *started < recorder.Evidence().Marks[harness.Struck]
 		if e := lastError(entries, since); e != nil {
 			j.LastError = words.ClipMiddle(singleSpaced(e.Text), maxLoggedError)
@@ -67,12 +69,16 @@ func RecordJournals(ctx context.Context, recorder *record.Recorder, shell Shell,
 }
 
 // parseJournal reads the output of a script that was started at the offset begun. started is nil if the unit does not run.
-func parseJournal(output string, begun time.Duration, mask func(string) string) (started *time.Duration, entries []record.LogEntry) {
+func parseJournal(output string, begun time.Duration, mask func(string) string) (started *time.Duration, stopped time.Duration, entries []record.LogEntry) {
 	clock, output, _ := strings.Cut(output, "\n")
 	since, log, _ := strings.Cut(output, "\n")
 	now, _ := parseTime(clock)
 	if at, ok := parseTime(since); ok {
 		started = new(begun + at.Sub(now))
+	}
+	request, _, _ := strings.Cut(strings.TrimPrefix(since, "stopped "), " ")
+	if at, ok := parseTime(request); ok && started == nil {
+		stopped = begun + at.Sub(now)
 	}
 
 	var entry record.LogEntry
@@ -84,7 +90,7 @@ func parseJournal(output string, begun time.Duration, mask func(string) string) 
 		}
 		entries = append(entries, entry)
 	}
-	return started, entries
+	return started, stopped, entries
 }
 
 // parseTime reads the times of date, journalctl and Docker.

@@ -53,3 +53,18 @@ func TestJournalsHaveTheLastErrorAndNoSecret(t *testing.T) {
 		g.Expect(string(log), err).To(And(ContainSubstring("waiting on etcd"), Not(ContainSubstring("made-up-secret")), Not(ContainSubstring("Xq7Lm2Vt9Kp4Rw"))))
 	})
 }
+
+func TestAJournalSaysWhenItsUnitWasStopped(t *testing.T) {
+	for state, want := range map[string]time.Duration{"900": 0, "stopped ": 0, "stopped 1005.000000 pg-1 systemd[1]: Stopped patroni.service.": 5 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			shell := func(context.Context, string, time.Duration) (harness.Output, error) {
+				return harness.Output{Stdout: "1000.0\n" + state + "\n"}, nil
+			}
+			g := NewWithT(t)
+			recorder := newRecorder(t)
+			host := layout.Member{Hostname: "pg-1", Services: []layout.Service{{Unit: "patroni.service"}}}
+			g.Expect(RecordJournals(t.Context(), recorder, shell, host, harness.AfterRecovery, 0)).To(Succeed())
+			g.Expect(recorder.Evidence().Journals).To(ConsistOf(HaveField("StoppedAt", want)), state)
+		})
+	}
+}
