@@ -1,6 +1,7 @@
 package scenarios_test
 
 import (
+	_ "embed"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -37,6 +38,7 @@ func applicationCases() []drillCase {
 		applicationCase(patroni("Patroni left paused", realRunbook("patroni-left-paused.sh"), ""), expectPatroniDown),
 		applicationCase(patroni("Patroni with a stale leader", staleLeader, ""), expectSamePrimary),
 		applicationCase(patroni("Patroni after a switchover", staleLeader, settings+"    before-strike: /usr/local/bin/switch-over\n"), expectOldPrimaryBack),
+		applicationCase(realDrill{name: "Patroni loses rows", scenario: "data-lost", cluster: "patroni", runbook: "bad-restart.sh", added: laggingReplica}, expectRowsLost),
 
 		applicationCase(records("records kept", "--arg restart --rto 5m"), expectRecordsKept),
 		applicationCase(records("records lost", "--arg revert"), expectRecordsLost),
@@ -78,6 +80,9 @@ func applicationCases() []drillCase {
 		}, expectCheckOnNewHost),
 	}
 }
+
+//go:embed testdata/switchover.txtar
+var laggingReplica string
 
 // revertsAndStops restores an older backup, gives orders its old data, and fails.
 const revertsAndStops = `-- run.sh --
@@ -194,6 +199,12 @@ func expectPatroniDown(report reports.Report) {
 	expectFinding(report, "applications-work", harness.Violated, "0 primaries")
 	expectFinding(report, "components-running", harness.Held, "")
 	expectFinding(report, "dataset-intact", harness.Held, "")
+}
+
+func expectRowsLost(report reports.Report) {
+	expectVerdict(report, harness.Violated)
+	expectFinding(report, "applications-work", harness.Held, "")
+	expectFinding(report, "records-kept", harness.Violated, fmt.Sprintf("the application orders lost %d of", report.Applications[0].Records.Lost))
 }
 
 // changesBeforeTrials leaves out the power cuts, in which either node may win an election.

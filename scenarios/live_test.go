@@ -108,6 +108,7 @@ var liveCases = map[string]liveCase{
 	"application.records-kept":          {holds: true},
 	"application.harmed-before-a-stop":  {violates: "applications-unchanged records-kept"},
 	"application.stopped-before-a-stop": {violates: "applications-work"},
+	"application.patroni-loses-rows":    {violates: "records-kept"},
 	"docker.hosts-restore":              {holds: true},
 	"docker.own-image":                  {holds: true},
 
