@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -12,9 +13,13 @@ import (
 )
 
 // BumpCoversInterval holds when the revision bump of a restore exceeds the revisions that clients use between two backups, at
-// the drill's write rate. A drill's backup is seconds old, so RevisionsUnique accepts a far smaller bump. A restore without a
+// the scenario's write rate. A drill's backup is seconds old, so RevisionsUnique accepts a far smaller bump. A restore without a
 // bump is left to RevisionsUnique.
-type BumpCoversInterval struct{ none }
+type BumpCoversInterval struct {
+	none
+	// Rate is the number of writes per second to assume. The default is the rate of the drill's traffic.
+	Rate int `json:",omitempty"`
+}
 
 // Name returns "bump-covers-interval".
 func (BumpCoversInterval) Name() string { return "bump-covers-interval" }
@@ -28,7 +33,7 @@ func (BumpCoversInterval) Claim() string {
 const minBump = 100
 
 // Judge compares the restored backup's revision with the first that the recovered cluster acknowledged.
-func (BumpCoversInterval) Judge(ev *harness.Evidence) harness.Result {
+func (c BumpCoversInterval) Judge(ev *harness.Evidence) harness.Result {
 	if _, ended := ev.At(harness.ProcedureEnded); !ended {
 		return notSeen("the end of the procedure was not recorded")
 	}
@@ -45,11 +50,11 @@ func (BumpCoversInterval) Judge(ev *harness.Evidence) harness.Result {
 	case h.firstNew == math.MaxInt64:
 		return notSeen("the recovered cluster acknowledged no write")
 	}
-	return h.judgeBothWays(func(h *histories) harness.Result { return judgeRestoredBump(ev, h) })
+	return h.judgeBothWays(func(h *histories) harness.Result { return judgeRestoredBump(ev, h, cmp.Or(c.Rate, ev.Rate)) })
 }
 
 // judgeRestoredBump finds the backup that was restored, and evaluates its bump.
-func judgeRestoredBump(ev *harness.Evidence, h *histories) harness.Result {
+func judgeRestoredBump(ev *harness.Evidence, h *histories, rate int) harness.Result {
 	c, err := findCut(ev, h, interval{0, math.MaxInt64})
 	switch {
 	case err != nil:
@@ -62,7 +67,7 @@ func judgeRestoredBump(ev *harness.Evidence, h *histories) harness.Result {
 		if !may || !b.Kept() || !c.revisions.has(b.Revision) {
 			continue
 		}
-		result := judgeBump(ev, b.Revision, h.firstNew)
+		result := judgeBump(ev, b.Revision, h.firstNew, rate)
 		if result.Verdict == harness.Violated && !certain {
 			return notSeen("it is unknown whether %s or a member's own data was restored; %s", b.Name, result.Detail)
 		}
@@ -72,21 +77,21 @@ func judgeRestoredBump(ev *harness.Evidence, h *histories) harness.Result {
 }
 
 // judgeBump evaluates the jump from the revision of the restored backup to the first new one.
-func judgeBump(ev *harness.Evidence, restored, firstNew int64) harness.Result {
+func judgeBump(ev *harness.Evidence, restored, firstNew int64, rate int) harness.Result {
 	bump := firstNew - 1 - restored
 	// etcdutl bumps only together with --mark-compacted (SnapshotRestoreCommandFunc), so revisions that etcd replays are writes.
 	wereWritten := ev.Replay != nil && ev.Replay.From < restored+minBump
 	switch {
 	case bump < minBump || wereWritten:
 		return held("the revision was not bumped, which is the subject of %s", RevisionsUnique{}.Name())
-	case ev.Rate == 0:
+	case rate == 0:
 		return notSeen("the drill's write rate was not recorded")
 	}
 
 	every, source := backupInterval(ev)
-	needed := int64(ev.Rate) * int64(every/time.Second)
+	needed := int64(rate) * int64(every/time.Second)
 	text := fmt.Sprintf("at %d writes per second, %s (%s) can use %s revisions",
-		ev.Rate, source, strings.Replace(words.Roughly(every), ".0 ", " ", 1), words.Number(needed))
+		rate, source, strings.Replace(words.Roughly(every), ".0 ", " ", 1), words.Number(needed))
 	if bump < needed {
 		return violated(nil, "the revision was bumped by only %s; %s", words.Number(bump), text)
 	}

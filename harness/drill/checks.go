@@ -80,7 +80,7 @@ func checksOfPlan(p plan, written harness.Scenario, o Options) checks {
 		c.hazards = append(c.hazards, check.KubernetesFilesRestored{})
 	}
 	c.addHazardsOfLuck(p)
-	c.addHazardsOfBackups(p)
+	c.addHazardsOfBackups(p, o)
 
 	if p.complication != nil {
 		c.premises = append(c.premises, check.ComplicationStruck{})
@@ -247,7 +247,7 @@ func (c *checks) addHazardsOfLuck(p plan) {
 }
 
 // addHazardsOfBackups adds the hazards of a manual recovery that depend on the schedule of the backups.
-func (c *checks) addHazardsOfBackups(p plan) {
+func (c *checks) addHazardsOfBackups(p plan, o Options) {
 	if !p.kind.manual {
 		return
 	}
@@ -256,9 +256,18 @@ func (c *checks) addHazardsOfBackups(p plan) {
 	if runsInDisaster && !hasCheck(c.premises, check.QuorumWasLost{}) {
 		c.hazards = append(c.hazards, check.BackupsContinue{})
 	}
-	if hasCheck(c.promises, check.CutAtSnapshot{}) || hasCheck(c.promises, check.DeletionUndone{}) {
-		c.hazards = append(c.hazards, check.BumpCoversInterval{})
+	if mayRestoreBackup(c.promises) {
+		var bump check.BumpCoversInterval
+		if o.Rate == 0 && p.traffic.Rate < p.scenario.Under.Rate { // the traffic is lighter only to save CPU time
+			bump.Rate = p.scenario.Under.Rate
+		}
+		c.hazards = append(c.hazards, bump)
 	}
+}
+
+// mayRestoreBackup reports whether the required checks accept the data of a backup.
+func mayRestoreBackup(promises []harness.Check) bool {
+	return hasCheck(promises, check.CutAtSnapshot{}) || hasCheck(promises, check.DeletionUndone{})
 }
 
 // addForTeam adds faults-healed, because the facilitator can inject faults in any scenario. The check always comes last, so
@@ -483,9 +492,9 @@ func without(list []harness.Check, these ...harness.Check) []harness.Check {
 func RunbookChecks(s harness.Scenario) (promises, hazards []harness.Check) {
 	c := checksOf(&s)
 	c.addForManualRecovery(s)
-	p := plan{scenario: s, hosts: s.Given.Hosts(), kind: byRunbook, layout: new(layout.Cluster)}
+	p := plan{scenario: s, hosts: s.Given.Hosts(), kind: byRunbook, layout: new(layout.Cluster), traffic: s.Under}
 	c.addHazardsOfLuck(p)
-	c.addHazardsOfBackups(p)
+	c.addHazardsOfBackups(p, Options{})
 	return without(c.promises, s.Promises...), without(c.hazards, s.Hazards...)
 }
 

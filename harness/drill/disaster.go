@@ -79,7 +79,7 @@ func (d *drill) steady(ctx context.Context) error {
 
 func (d *drill) beginTraffic(ctx context.Context, targets []observe.Target) error {
 	config := workload.Config{
-		Seed: d.opts.Seed, Prefix: d.recorder.Evidence().TrafficPrefix, Traffic: d.plan.traffic, Clock: d.recorder.Now,
+		Seed: d.opts.Seed, Prefix: d.recorder.Evidence().TrafficPrefix, Traffic: d.plan.traffic, ProbeEvery: d.plan.probeEvery, Clock: d.recorder.Now,
 		Ledger: d.ledger, Endpoints: site.Endpoints(targets), TLS: d.site.Certificates.TLS, Ended: d.operationEnded,
 		Serving: func(at time.Duration, serving bool) { d.recorder.Service(at, serving); d.recoverer.Serves(at, serving) },
 	}
@@ -295,11 +295,18 @@ func (d *drill) lossIsMasked(ctx context.Context) bool {
 		return false
 	}
 
-	struck := d.struckHosts()
-	if slices.ContainsFunc(struck, func(h harness.Host) bool { return !site.IsOff(ctx, h) }) {
-		return false
+	gone := d.recorder.Evidence().Gone
+	var others []harness.Host
+	for _, h := range d.site.Hosts.Present() {
+		_, isReplacement := gone[h.Name()] // it boots meanwhile
+		switch {
+		case isReplacement || !slices.Contains(d.site.Cluster.Initial, h.Name()):
+		case !d.wasStruck(h.Name()):
+			others = append(others, h)
+		case !site.IsOff(ctx, h):
+			return false
+		}
 	}
-	others := slices.DeleteFunc(d.site.Hosts.Present(), func(h harness.Host) bool { return slices.Contains(struck, h) })
 	return len(others) > 0 && d.eachServes(ctx, others)
 }
 

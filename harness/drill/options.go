@@ -167,15 +167,16 @@ func ValidateWithoutRunbook(s harness.Scenario, o Options) error {
 
 // plan is a scenario with the user's options applied.
 type plan struct {
-	scenario harness.Scenario // resized to the number of hosts
-	checks   checks           // the selected checks, and the omitted ones
-	hosts    []string
-	steps    []harness.Step
-	kind     recoveryKind
-	traffic  harness.Traffic
-	within   time.Duration
-	args     []string        // server flags without dashes
-	layout   *layout.Cluster // nil unless the hosts are system containers
+	scenario   harness.Scenario // resized to the number of hosts
+	checks     checks           // the selected checks, and the omitted ones
+	hosts      []string
+	steps      []harness.Step
+	kind       recoveryKind
+	traffic    harness.Traffic
+	probeEvery time.Duration // 0: the workload's default
+	within     time.Duration
+	args       []string        // server flags without dashes
+	layout     *layout.Cluster // nil unless the hosts are system containers
 
 	runbook      *runbook.Runbook   // nil unless a runbook runs in system containers
 	teamRunbooks []*runbook.Runbook // the runbooks provided to the team of a game day

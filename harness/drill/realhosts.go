@@ -139,9 +139,8 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	s.Given.Grown = false
 	s.Given.Auth = p.layout.Auth != nil
 	p.mayLack = p.kind.manual
-	if usesAnsible := p.layout.Workstation.Collections; usesAnsible {
-		p.traffic.Rate = min(p.traffic.Rate, lightRate)
-	}
+	p.traffic.Rate = min(p.traffic.Rate, lightRate)
+	p.probeEvery = lightProbeEvery
 	if s.Backups.Every > 0 && o.BackupEvery == 0 {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
@@ -163,12 +162,23 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	return err
 }
 
+// needsOlderBackup reports whether the user's job must run twice before the fault. It need not if the recovery has no backup to
+// choose, and a different drill of the plan shows that the job works more than once.
+func (p *plan) needsOlderBackup(o Options) bool {
+	isTestedElsewhere := o.Batch != nil && o.Batch.OmitsRetention
+	return !isTestedElsewhere || p.complication != nil || mayRestoreBackup(p.scenario.Promises)
+}
+
 // minBackupInterval keeps the backup job from occupying a core, because a backup takes more than a second in system containers.
 const minBackupInterval = 3 * time.Second
 
-// lightRate is the default number of writes per second with Kubernetes nodes, Ansible or a large restore. It leaves them enough
-// CPU time on two cores.
-const lightRate = 40
+// The traffic in system containers leaves the runbook most of two cores. A scenario's own would take a third of them.
+const (
+	// lightRate is the default number of writes per second there, and for a large restore.
+	lightRate = 40
+	// lightProbeEvery is the time between two probes. Recording a single command takes longer.
+	lightProbeEvery = 50 * time.Millisecond
+)
 
 // onRealNodes adapts the plan to Kubernetes nodes, and rejects the options that they do not support.
 func (p *plan) onRealNodes(o Options) error {
@@ -186,7 +196,6 @@ func (p *plan) onRealNodes(o Options) error {
 	}
 
 	p.layout.Kubernetes.ManagerArgs = o.ControllerManagerArgs
-	p.traffic.Rate = min(p.traffic.Rate, lightRate)
 	return nil
 }
 

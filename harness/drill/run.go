@@ -97,6 +97,9 @@ func newDrill(p plan, o Options) *drill {
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
 	d.site.Backups.Once = o.RestoreOnly
+	if !p.needsOlderBackup(o) {
+		d.site.Backups.Before = 1
+	}
 
 	generated := dataset.Spec{Keys: o.PreloadKeys, ValueSize: p.traffic.ValueSize, Seed: o.Seed}
 	preload := bootstrap.Preload{Generated: generated, From: o.PreloadFrom, Info: o.PreloadInfo, Aged: p.isAged()}

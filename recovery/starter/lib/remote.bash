@@ -113,7 +113,9 @@ run_ssh() {
 connect() {
     local host shared=() fresh=()
     for host; do
-        if [[ -z ${login[$host,sharing]:-} && $(ssh -G "${ssh_host[$host]}" 2>/dev/null) == *$'\ncontrolpath '* ]]; then
+        if [[ ${login[$host,watched]:-} && ! -s $scratch/$host.ended ]]; then
+            seen[$host,state]=unreachable seen[$host,ssh_error]=${login[$host,watched]}
+        elif [[ -z ${login[$host,sharing]:-} && $(ssh -G "${ssh_host[$host]}" 2>/dev/null) == *$'\ncontrolpath '* ]]; then
             shared+=("$host")
         else
             fresh+=("$host")
@@ -128,8 +130,17 @@ connect() {
     for host in "${fresh[@]}"; do login[$host,sharing]="-o ControlMaster=auto -o ControlPersist=60 -o ControlPath=$sockets/%C"; done
     start_jobs "${fresh[*]}" check_login
     await_jobs 60 ssh
-    for host; do read_login "$host"; done
+    for host in "${shared[@]}"; do is_among "$host" "${fresh[@]}" || fresh+=("$host"); done
+    for host in "${fresh[@]}"; do read_login "$host"; done
 }
+
+# await_return HOST keeps trying a host that is silent, so that no inspection has to wait for that. It never repeats a refused login.
+await_return() {
+    local began=$SECONDS
+    while ! run_ssh "$1" true && ((SECONDS - began > 1)) && is_silent "$1" && kill -0 $$; do began=$SECONDS; done 2>/dev/null
+}
+
+is_silent() { [[ $(last_error "$1") == 'ssh: connect to host '*@(timed out|No route to host) ]]; }
 
 check_login() {
     run_ssh "$1" sh <<'HOST'
@@ -146,8 +157,10 @@ HOST
 }
 
 read_login() {
+    login[$1,watched]=''
     if [[ ${job_status[$1]} != 0 ]]; then
         mark_unreachable "$1"
+        if is_silent "$1"; then login[$1,watched]=${seen[$1,ssh_error]} && start_jobs "$1" await_return; fi
         return
     fi
     read_report "$1"
@@ -159,7 +172,7 @@ read_login() {
 
 mark_unreachable() {
     login[$1,works]=''
-    login[$1,patience]=4 # each inspection tries again, during the outage
+    login[$1,patience]=4 # the next attempts are during the outage
     seen[$1,state]=unreachable
     seen[$1,ssh_error]=$(last_error "$1")
     if [[ ${seen[$1,ssh_error]} == *'Host key verification failed'* ]]; then # the machine runs, so it must not be left out

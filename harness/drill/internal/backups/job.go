@@ -29,6 +29,8 @@ type Backups struct {
 	Store *Store
 	// AnyAge makes Job.Age the minimum age of the newest backup at the time of the fault, instead of its exact age.
 	AnyAge bool
+	// Before is how many runs of the user's job precede the fault.
+	Before int
 	// Once makes the job take a single backup, which the fault follows without a wait.
 	Once      bool
 	Placement *Placement    // nil unless the hosts are system containers
@@ -59,7 +61,7 @@ type pace struct {
 
 // New returns the Backups for a job. Call Open before using it, and Close afterwards.
 func New(recorder *record.Recorder, hosts Hosts, job harness.BackupJob) *Backups {
-	b := &Backups{Job: job, Store: &Store{}, ended: make(chan struct{}), recorder: recorder, hosts: hosts}
+	b := &Backups{Job: job, Before: BeforeStrike, Store: &Store{}, ended: make(chan struct{}), recorder: recorder, hosts: hosts}
 	b.run = b.runOwn
 	return b
 }
@@ -121,7 +123,7 @@ func (b *Backups) work(ctx context.Context) {
 	defer tick.Stop()
 	for n, kept := 1, 0; b.begin(ctx); n++ {
 		taken, err := b.run(ctx, n)
-		if b.ByUser() && n >= BeforeStrike && b.Job.Age > 0 {
+		if b.ByUser() && n >= b.Before && b.Job.Age > 0 {
 			b.hold() // otherwise the fault would have to wait for another run
 		}
 		b.Add(taken...)

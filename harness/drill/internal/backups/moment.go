@@ -13,7 +13,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// BeforeStrike is how many backups must exist before the fault, if the scenario takes any: the newest one, and an older one
+// BeforeStrike is how many backups usually exist before the fault, if the scenario takes any: the newest one, and an older one
 // that an operator could pick by mistake.
 const BeforeStrike = 2
 
@@ -22,7 +22,7 @@ func (b *Backups) AwaitFirst(ctx context.Context) error {
 	if b.Job.Every == 0 {
 		return nil
 	}
-	want := BeforeStrike
+	want := b.Before
 	if b.AnyAge && !b.ByUser() && b.recorder.Evidence().Complication == nil { // these backups are slow, and no complication will damage the first
 		want = 1
 	}

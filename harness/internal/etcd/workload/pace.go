@@ -14,5 +14,5 @@ import (
 func (t *Traffic) awaitTurn(ctx context.Context) bool {
 	delay := t.pace.Reserve().Delay()
 	now := time.Since(t.began)
-	return wait.For(ctx, (now+delay).Truncate(probeEvery)-now) == nil && ctx.Err() == nil
+	return wait.For(ctx, (now+delay).Truncate(t.cfg.ProbeEvery)-now) == nil && ctx.Err() == nil
 }

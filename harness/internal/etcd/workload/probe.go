@@ -12,12 +12,12 @@ import (
 )
 
 const (
-	// probeEvery is the resolution of the measured outage.
-	probeEvery = 20 * time.Millisecond
+	// defaultProbeEvery is the default of Config.ProbeEvery.
+	defaultProbeEvery = 20 * time.Millisecond
 	// probeTimeout is shorter than opTimeout: a probe that waits longer would
 	// tell nothing that the next ones do not.
 	probeTimeout = time.Second
-	// probesInFlight limits the number of pending probes. During an outage, about probeTimeout/probeEvery are pending.
+	// probesInFlight limits the number of pending probes. During an outage, about probeTimeout/ProbeEvery are pending.
 	probesInFlight = 64
 	// probeRing is the number of keys. It is more than probesInFlight, so no
 	// two probes in flight touch one key.
@@ -26,10 +26,10 @@ const (
 	stockRing = 64
 )
 
-// probe sends a linearizable put every 20 ms without waiting for earlier ones, and one more as soon as a member becomes
+// probe sends a linearizable put at each tick without waiting for earlier ones, and one more as soon as a member becomes
 // reachable. If too many are in flight, it sends none: service is out then, and those in flight show when it is back.
 func (t *Traffic) probe(ctx context.Context) {
-	tick := time.NewTicker(probeEvery)
+	tick := time.NewTicker(t.cfg.ProbeEvery)
 	defer tick.Stop()
 	reached := make(chan struct{}, 1)
 	t.start(&t.keepers, func() { t.awaitReached(ctx, reached) })

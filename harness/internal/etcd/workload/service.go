@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 )
 
 // service tracks whether etcd is available, based on the acknowledged probes.
@@ -49,22 +50,26 @@ func (s *service) change(at time.Duration, serving bool) {
 	s.told(at, serving)
 }
 
-// watch polls for missing acknowledgements, so that an outage is reported while it is in progress.
+// watch looks for missing acknowledgements, so that an outage is reported while it is in progress.
 func (s *service) watch(ctx context.Context, clock func() time.Duration) {
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
-	for next(ctx, tick) {
-		s.notice(clock)
+	for pause := harness.GapThreshold; wait.For(ctx, pause) == nil; {
+		pause = s.notice(clock)
 	}
 }
 
-func (s *service) notice(clock func() time.Duration) {
+// notice reports an outage that has begun. It returns how long it takes at least until the next one can be noticed.
+func (s *service) notice(clock func() time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// Wait one more polling interval, for an acknowledgement that arrived in time but has not been processed yet.
-	if s.serving && clock()-s.last > harness.GapThreshold+pollInterval {
+	left := s.last + harness.GapThreshold + pollInterval - clock()
+	if left >= 0 {
+		return left + time.Millisecond
+	}
+	if s.serving {
 		s.change(s.last, false)
 	}
+	return harness.GapThreshold
 }
 
 func (s *service) calmFor(since, calm time.Duration) (ok bool, seen string) {

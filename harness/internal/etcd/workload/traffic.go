@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -36,7 +37,7 @@ type Ledger interface {
 	Saw(harness.WatchEvent) error
 }
 
-// Config is what traffic needs. Every field but TLS, Serving and Ended is required.
+// Config is what traffic needs. Every field but TLS, ProbeEvery, Serving and Ended is required.
 type Config struct {
 	Seed      int64
 	Prefix    string // the prefix of every key, ending in "/"; nothing else may write under it
@@ -45,6 +46,8 @@ type Config struct {
 	Ledger    Ledger
 	Endpoints []string    // host:port
 	TLS       *tls.Config // nil means plain text
+	// ProbeEvery is the time between two probes, and so the resolution of the measured outage.
+	ProbeEvery time.Duration
 	// Serving is called when service is lost (at: the last acknowledgement before the gap) and when it is back (at: the
 	// first after it), one call at a time, in order. It must not call Traffic.
 	Serving func(at time.Duration, serving bool)
@@ -117,6 +120,7 @@ func Start(ctx context.Context, cfg Config) (*Traffic, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
+	cfg.ProbeEvery = cmp.Or(cfg.ProbeEvery, defaultProbeEvery)
 	if cfg.Serving == nil {
 		cfg.Serving = func(time.Duration, bool) {}
 	}

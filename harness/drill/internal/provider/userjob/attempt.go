@@ -110,13 +110,17 @@ const catchUp = time.Second
 func (j *Job) try(ctx context.Context) (a attempt, err error) {
 	asked := j.site.Recorder.Now()
 	current := j.lowestRevision(ctx)
-	if err := wait.For(ctx, catchUp); err != nil {
-		return a, err
+	due := time.Now().Add(catchUp)
+	if j.cluster.HasStarterJob() { // it asks etcd for a snapshot, and copies no database file
+		due = j.last.started.Add(j.last.took + catchUp)
 	}
 	if j.catalog.files == nil || j.site.Recorder.Marked(harness.ProcedureBegan) {
 		if err := j.catalog.scan(ctx); err != nil {
 			return a, err
 		}
+	}
+	if err := wait.For(ctx, time.Until(due)); err != nil {
+		return a, err
 	}
 	a, err = j.tryNow(ctx, current)
 	a.asked = asked

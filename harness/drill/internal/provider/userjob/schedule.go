@@ -165,7 +165,14 @@ func timerInterval(ctx context.Context, t layout.Timer, analyze analyzer) (inter
 	}
 	var events [][]time.Time
 	for _, event := range t.Calendar {
-		events = append(events, elapsesIn(ask("calendar", fmt.Sprint("--iterations=", maxElapses), "--", timeZone.ReplaceAllString(event, ""))))
+		list := func(count int) []time.Time {
+			return elapsesIn(ask("calendar", fmt.Sprint("--iterations=", count), "--", timeZone.ReplaceAllString(event, "")))
+		}
+		times := list(usualElapses)
+		if len(times) == usualElapses && times[usualElapses-1].Sub(times[0]) < longAgo {
+			times = list(maxElapses)
+		}
+		events = append(events, times)
 	}
 	intervals := []time.Duration{longestBetween(events)}
 	for _, span := range slices.Concat(t.AfterStart, t.AfterEnd) {
@@ -181,23 +188,28 @@ func timerInterval(ctx context.Context, t layout.Timer, analyze analyzer) (inter
 	return interval, known, err
 }
 
-// maxElapses covers more than a week of a timer that elapses every minute.
-const maxElapses = 11_000
+const (
+	// usualElapses covers more than a year of a timer that elapses every six hours.
+	usualElapses = 1_700
+	// maxElapses covers more than a week of a timer that elapses every minute.
+	maxElapses = 11_000
+)
 
 var (
 	// timeZone matches the end of a calendar event. The hosts may lack that zone, and it changes no interval by more than an hour.
 	timeZone     = lazyregexp.New(`\s+[A-Z][\w/+-]*$`)
-	elapse       = lazyregexp.New(`(?m)(?:elapse|#\d+): \w+ (\S+ \S+) UTC$`)
 	microseconds = lazyregexp.New(`(?m)^\s*us: (\d+)$`)
 )
 
 // elapsesIn returns the times that `systemd-analyze calendar` has printed.
 func elapsesIn(output string) (times []time.Time) {
 	for line := range strings.Lines(output) {
-		if m := elapse.FindStringSubmatch(line); m != nil {
-			if at, err := time.Parse(time.DateTime, m[1]); err == nil {
-				times = append(times, at)
-			}
+		label, value, _ := strings.Cut(line, ": ")
+		if !strings.HasSuffix(label, "elapse") && !strings.Contains(label, "#") {
+			continue
+		}
+		if at, err := time.Parse("Mon 2006-01-02 15:04:05 UTC", strings.TrimSpace(value)); err == nil {
+			times = append(times, at)
 		}
 	}
 	return times
@@ -221,8 +233,8 @@ func spanIn(output string) time.Duration {
 func longestBetween(events [][]time.Time) (longest time.Duration) {
 	all := slices.Concat(events...)
 	for _, times := range events {
-		if len(times) == maxElapses {
-			all = slices.DeleteFunc(all, func(at time.Time) bool { return at.After(times[maxElapses-1]) })
+		if len(times) == usualElapses || len(times) == maxElapses {
+			all = slices.DeleteFunc(all, func(at time.Time) bool { return at.After(times[len(times)-1]) })
 		}
 	}
 	slices.SortFunc(all, time.Time.Compare)
