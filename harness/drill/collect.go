@@ -83,6 +83,7 @@ func (d *drill) collect(ctx context.Context) error {
 	d.recorder.SayRoutine(harness.DrillEvent, "", "collecting evidence")
 	d.recorder.Quiet()
 	d.recoverer.Unmeasured()
+	d.passTurn()
 
 	living := d.living(ctx)
 	d.recorder.SetStorageAfter(d.inspectStorage(ctx)) // first, because querying the members may be slow

@@ -117,15 +117,21 @@ type Options struct {
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
 
+	// AwaitTurn and PassTurn let a batch start the hosts of one drill during the post-recovery tests of the one before. AwaitTurn
+	// is called before the fault, or before any host starts if the cluster may be large. It must return when the previous drill is
+	// over. PassTurn is called when nothing else is timed, unless the cluster may be large. Both may be nil.
+	AwaitTurn, PassTurn func()
+
 	// Only the firedrill command can set the next two fields, whose types are internal.
 
-	// Cache keeps the files of the cluster and the runbooks while drills are planned; it may be nil. Run ignores it, so a drill
-	// has the files as they are when it starts.
+	// Cache keeps the files of the cluster and the runbooks while drills are planned; it may be nil. Run reads them again, so a
+	// drill has the files as they are when it starts.
 	Cache *memo.Cache
 	// PreloadInfo is the result of the dataset.Write that made PreloadFrom; nil: the drill reads the file.
 	PreloadInfo *dataset.Info
 
 	engine       layout.Engine // see planWithImages
+	analyses     *memo.Cache   // the Cache that Run was given, for results that depend only on a text
 	skipsRunbook bool          // see ValidateWithoutRunbook
 }
 

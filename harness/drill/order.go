@@ -38,6 +38,7 @@ func (d *drill) order(rt harness.Runtime) []part {
 		{"wait for the applications", 0, d.eachApplication(application.start)},
 		{"reach a steady state", 0, func(ctx context.Context) error { return wait.Within(ctx, d.steadyDeadline(), d.steady) }},
 		{"check the applications again", 0, d.eachApplication(application.confirm)},
+		{"wait for the previous drill", 0, d.awaitTurn},
 		{"wait for the fault", 0, d.awaitStrike},
 		strike,
 		{"detect", detectDeadline, d.detect},

@@ -71,10 +71,15 @@ type drill struct {
 //
 // Without Options.Cluster, a runbook would run on this machine, and is refused unless Options.AllowUnsafeRunbook is set.
 func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options) (reports.Report, error) {
+	o.analyses = o.Cache
 	o.Cache = new(memo.Cache) // the files may have changed since the drill was planned
 	p, err := planWithImages(ctx, rt, s, o, newPlan)
 	if err != nil {
 		return reports.Report{}, err
+	}
+	if !p.mayOverlap(o) {
+		o.awaitTurn()
+		o.PassTurn = nil
 	}
 	if rt, err = p.runtime(ctx, rt, &o); err != nil {
 		return reports.Report{}, err
@@ -93,7 +98,9 @@ func Run(ctx context.Context, rt harness.Runtime, s harness.Scenario, o Options)
 func newDrill(p plan, o Options) *drill {
 	d := &drill{scenario: p.scenario, opts: o, plan: p, recoverer: new(recoverer.Procedure).Hooks()}
 	d.recorder = &record.Recorder{NoSpace: d.noSpace, Broke: func(host string, err error) { d.abortWith(breakage{host: host, err: err}) }}
+	d.recorder.Passwords.Cache = o.analyses
 	d.recorder.Output = p.prepareMasking(&d.recorder.Passwords, o)
+	d.recorder.Passwords.Cache = nil // it would keep every command of the recovery
 	d.site = site.New(d.recorder, p.cluster(), p.scenario.Backups, p.provider)
 	d.site.Cluster.Keep = o.Keep
 	d.site.Backups.Once = o.RestoreOnly

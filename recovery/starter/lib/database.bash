@@ -6,29 +6,28 @@
 
 # read_database FILE sets db_revision and db_key_revision, which is that of the last key, and calls parse_members.
 read_database() {
-    local database=$1 numbers entries page_size root page value_at
+    local database=$1 blocks=() blocks_at=0 octets numbers number text entries page_size root page value_at
     [[ -f $database ]] && find_root_page || return
 
     find_bucket key && list_entries "$page" last || return
-    db_key_revision=0
-    if ((${#entries[@]})); then
-        db_key_revision=$(revision_at "${entries[0]}") || return
-    fi
+    number=0
+    ((${#entries[@]} == 0)) || read_revision "${entries[0]}" || return
+    db_key_revision=$number
 
     # A compaction can remove the last keys.
     db_revision=$((db_key_revision > 1 ? db_key_revision : 1))
     find_bucket meta || return
     if find_value "$page" scheduledCompactRev; then
-        local compacted
-        compacted=$(revision_at "$value_at") || return
-        ((compacted <= db_revision)) || db_revision=$compacted
+        read_revision "$value_at" || return
+        ((number <= db_revision)) || db_revision=$number
     fi
 
     local at list=''
     if find_bucket members; then
         list_entries "$page" || return
         for ((at = 0; at < ${#entries[@]}; at += 3)); do
-            list+=$(text_at $((entries[at] + entries[at + 1])) "${entries[at + 2]}")
+            read_text $((entries[at] + entries[at + 1])) "${entries[at + 2]}" || return
+            list+=$text
         done
     fi
     parse_members "$list"
@@ -81,7 +80,7 @@ find_value() {
     local at
     list_entries "$1" || return
     for ((at = 0; at < ${#entries[@]}; at += 3)); do
-        if ((entries[at + 1] == ${#2})) && [[ $(text_at "${entries[at]}" ${#2}) == "$2" ]]; then
+        if ((entries[at + 1] == ${#2})) && read_text "${entries[at]}" ${#2} && [[ $text == "$2" ]]; then
             value_at=$((entries[at] + ${#2}))
             return 0
         fi
@@ -112,25 +111,40 @@ list_entries() {
     done
 }
 
-# read_numbers OFFSET COUNT reads integers of 32 bits.
+# read_numbers OFFSET COUNT reads integers of 32 bits, whose lowest byte comes first.
 read_numbers() {
-    # shellcheck disable=SC2207 # od prints only numbers
-    numbers=($(bytes_at "$1" $((4 * $2)) | od -An -v -tu4))
-    ((${#numbers[@]} == $2))
+    local at
+    read_bytes "$1" $((4 * $2)) || return
+    numbers=()
+    for ((at = 0; at < 4 * $2; at += 4)); do numbers+=($((octets[at] | octets[at + 1] << 8 | octets[at + 2] << 16 | octets[at + 3] << 24))); done
 }
 
-# revision_at OFFSET. A revision is stored as eight bytes, the highest first, and an underscore.
-revision_at() {
-    local hex
-    hex=$(bytes_at "$1" 9 | od -An -v -tx1)
-    [[ ${hex//[[:space:]]/} =~ ^([0-7][0-9a-f]{15})5f$ ]] && echo $((16#${BASH_REMATCH[1]}))
+# read_revision OFFSET sets number. A revision is stored as eight bytes, the highest first, and an underscore.
+read_revision() {
+    read_bytes "$1" 9 && ((octets[0] < 128 && octets[8] == 95)) || return
+    printf -v number %02x "${octets[@]:0:8}"
+    number=$((16#$number))
 }
 
-# text_at OFFSET SIZE
-text_at() { bytes_at "$1" $(($2 < 4096 ? $2 : 4096)) | LC_ALL=C tr -cd '[:print:]'; }
+# read_text OFFSET SIZE sets text to the printable characters.
+read_text() {
+    local octet
+    read_bytes "$1" $(($2 < 4096 ? $2 : 4096)) || return
+    text=''
+    for octet in "${octets[@]}"; do ((octet < 32 || octet > 126)) || printf -v text '%s\\x%x' "$text" "$octet"; done
+    printf -v text %b "$text"
+}
 
-# bytes_at OFFSET SIZE. The od of uutils would read all that it skips.
-bytes_at() { dd if="$database" bs=1 skip="$1" count="$2" 2>/dev/null; }
+# read_bytes OFFSET SIZE sets octets. It keeps the last blocks, because starting dd takes longer than all the rest.
+read_bytes() {
+    if (($1 < blocks_at || $1 + $2 > blocks_at + ${#blocks[@]})); then
+        blocks_at=$(($1 / 4096 * 4096))
+        # shellcheck disable=SC2207 # od prints only numbers. That of uutils would read all that it skips.
+        blocks=($(dd if="$database" bs=4096 skip=$(($1 / 4096)) count=$((($1 % 4096 + $2 + 4095) / 4096)) 2>/dev/null | od -An -v -tu1))
+    fi
+    octets=("${blocks[@]:$1-blocks_at:$2}")
+    ((${#octets[@]} == $2))
+}
 
 # print_keys FILE PREFIX [PATTERN] prints a line for each key that has the prefix: the revision of its last change and the key, in
 # hexadecimal. With a pattern, it prints the plain keys whose KeyValue matches.
@@ -139,7 +153,7 @@ bytes_at() { dd if="$database" bs=1 skip="$1" count="$2" 2>/dev/null; }
 # a "t" (server/storage/mvcc/revision.go). Each value is a KeyValue, whose first field is the key (api/mvccpb/kv.proto).
 # Only the bump of a restore leaves an empty value (unsafeBumpBucketsRevision in etcdutl/snapshot/v3_snapshot.go).
 print_keys() {
-    local database=$1 numbers entries page_size root page value_at
+    local database=$1 blocks=() blocks_at=0 octets numbers number text entries page_size root page value_at
     find_root_page && find_bucket key || return
     # shellcheck disable=SC2016 # the variables are perl's
     LC_ALL=C PERL_UNICODE=0 perl -e '

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -48,6 +49,7 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 	slots := make(chan struct{}, r.Parallel)
 	var running crew.Crew
 	warnings := make([][]string, len(jobs))
+	previous := func() {} // waits for the end of the previous job
 	for i, j := range jobs {
 		slots <- struct{}{}
 		if ctx.Err() != nil {
@@ -59,9 +61,24 @@ func (r Runner) Run(ctx context.Context, jobs ...Job) []render.Outcome {
 			shown.number = Count(jobs[:i]) + 1
 			shown.total = total
 		}
-		shown.announce(j.title(harness.FirstTime), j.Options.Seed)
+		freeSlot := sync.OnceFunc(func() { <-slots })
+		ended := make(chan struct{})
+		awaitPrevious := previous
+		j.Options.AwaitTurn = sync.OnceFunc(func() {
+			awaitPrevious()
+			shown.announce(j.title(harness.FirstTime), j.Options.Seed)
+		})
+		mayOverlap := r.Parallel == 1 && shown.short // progress that is not buffered would be mixed
+		if !mayOverlap || i == 0 {
+			j.Options.AwaitTurn()
+		}
+		if mayOverlap {
+			j.Options.PassTurn = freeSlot
+			previous = func() { <-ended }
+		}
 		running.Go(func() {
-			defer func() { <-slots }()
+			defer freeSlot()
+			defer close(ended)
 			outcomes[i] = r.run(ctx, j, shown)
 			r.Journal.finish(first+i, outcomes[i])
 			r.Journal.addToHistory(outcomes[i])
@@ -135,12 +152,14 @@ func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.O
 		d.announce(j.title(harness.SecondTime), j.Options.Seed)
 	}
 	outcome.Err = crew.Surely(func() (err error) {
-		if outcome.Report, err = r.drill(ctx, j, d); err == nil && !shown {
-			d.result(outcome.Report)
-		}
+		outcome.Report, err = r.drill(ctx, j, d)
 		return err
 	})
 	outcome.Took = time.Since(begun)
+	j.Options.AwaitTurn() // the drill may have ended before its fault
+	if outcome.Err == nil && !shown {
+		outcome.Err = crew.Caught(func() { d.result(outcome.Report) })
+	}
 	if outcome.Err != nil {
 		d.release()
 		if !d.short {
