@@ -176,7 +176,7 @@ type Traffic struct {
 var KubernetesTraffic = Traffic{Writers: 6, Rate: 120, ValueSize: 512, Leases: 3}
 
 const (
-	// GapThreshold is how long acknowledged probes must be missing to count as an outage: twelve probes in a row.
+	// GapThreshold is how long acknowledged probes must be missing to count as an outage: at least five probes in a row.
 	GapThreshold = 250 * time.Millisecond
 	// ElectionTimeout is etcd's own default for --election-timeout.
 	ElectionTimeout = time.Second

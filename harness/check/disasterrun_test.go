@@ -113,6 +113,8 @@ var disasterRunCases = []judged{
 
 	{bumpCovers, "a billion", restoredWithBump(1e9), harness.Held},
 	{bumpCovers, "a billion, and a monthly job", all(restoredWithBump(1e9), scheduled(31*24*time.Hour)), harness.Held},
+	{bumpCovers, "enough for the drill's traffic", restoredWithBump(200_000), harness.Held},
+	{check.BumpCoversInterval{Rate: 120}, "enough only for the drill's light traffic", restoredWithBump(200_000), harness.Violated},
 	{bumpCovers, "ten thousand", restoredWithBump(10_000), harness.Violated},
 	{bumpCovers, "a million, and an hourly job", all(restoredWithBump(1e6), scheduled(time.Hour)), harness.Held},
 	{bumpCovers, "a million, and a daily job", all(restoredWithBump(1e6), scheduled(24*time.Hour)), harness.Violated},

@@ -137,7 +137,7 @@
       holds-if: No etcd protection was weakened, no setting was removed, and users and roles have the same permissions. With `--cluster`, this includes etcd's service configuration, the firewall, and access to keys and data.
       remedy: Undo the change that the finding names. If it is intended, declare it with `--expect-setting`.
     - check: backup-job-delivers
-      holds-if: The first two runs of your own backup job each store an intact snapshot of the current data in every location listed in cluster.yaml.
+      holds-if: Before the fault, each run of your own backup job stores an intact snapshot of the current data in every location listed in cluster.yaml.
       remedy: Correct the line that the result names. If the result is inconclusive, provide the missing program, file or decryption command.
     - check: backup-survives
       holds-if: A usable backup from your own backup job survives the disaster, and the job's own run in it.

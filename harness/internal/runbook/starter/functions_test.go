@@ -73,6 +73,23 @@ func expectCalls(t *testing.T, r starter.Runbook, prepare string, patterns map[s
 	}
 }
 
+// The function ssh fails with the text of the file "error", until that is gone. An attempt in the background lasts until the test ends it.
+func TestOnlyTheFirstInspectionWaitsForASilentHost(t *testing.T) {
+	const slowSSH = `
+		sockets=$PWD; prepare_jobs; trap stop_jobs EXIT; mkfifo answer
+		ssh() { [[ $1 != -G ]] || return 0; echo "${*: -1}" >>calls; [[ ${*: -1} != true ]] || read -r <answer
+			[[ ! -e error ]] || { cat error >&2; return 255; }; echo state unknown; }
+		look() { seen=(); connect m1; echo "${seen[m1,state]} after $(grep -cx sh calls)"; }
+		silent() { echo "ssh: connect to host m1 port 22: No route to host" >error; }
+		attempt_ends() { echo >answer; wait "${job_pid[m1]}" || true; }
+	`
+	expectCalls(t, generate(t, "systemd", "data-lost"), slowSSH, map[string]string{
+		"silent; look; look; echo ${seen[m1,ssh_error]}":     "^unreachable after 1\nunreachable after 1\nssh: connect to host m1 .*",
+		"silent; look; rm error; attempt_ends; look":         "^unreachable after 1\nunknown after 2\n$",
+		"echo Permission denied >error; look; look; jobs -r": "^unreachable after 1\nunreachable after 2\n$",
+	})
+}
+
 func TestCheckSaysWhichScriptToRun(t *testing.T) {
 	const two = "has m1 serving revision=9; has m2 serving revision=9; "
 	expectCalls(t, generate(t, "systemd", "data-lost"), "", map[string]string{

@@ -34,16 +34,18 @@ func TestTimerIntervalFollowsSystemd(t *testing.T) {
 		timer layout.Timer
 		want  time.Duration
 	}{
-		"weekly":            {layout.Timer{Calendar: []string{"weekly"}}, 7 * day},
-		"working days":      {layout.Timer{Calendar: []string{"Mon..Fri 03:00 Europe/Berlin"}}, 3 * day},
-		"two events":        {layout.Timer{Calendar: []string{"Mon..Fri *:*", "Sat,Sun 12:00"}}, day},
-		"a random delay":    {layout.Timer{Calendar: []string{"daily"}, RandomDelay: "30m"}, day + 30*time.Minute},
-		"after each run":    {layout.Timer{Calendar: []string{"weekly"}, AfterStart: []string{"1h 30min"}}, 90 * time.Minute},
-		"one invalid event": {layout.Timer{Calendar: []string{"every day"}, AfterEnd: []string{"6h"}}, 6 * time.Hour},
-		"invalid":           {layout.Timer{Calendar: []string{"0 3 * * *"}, RandomDelay: "5m"}, 0},
-		"in the past":       {layout.Timer{Calendar: []string{"2020-*-* 03:00"}}, 0},
-		"infinite":          {layout.Timer{AfterStart: []string{"infinity"}}, 0},
-		"only at boot":      {layout.Timer{}, 0},
+		"weekly":              {layout.Timer{Calendar: []string{"weekly"}}, 7 * day},
+		"working days":        {layout.Timer{Calendar: []string{"Mon..Fri 03:00 Europe/Berlin"}}, 3 * day},
+		"two events":          {layout.Timer{Calendar: []string{"Mon..Fri *:*", "Sat,Sun 12:00"}}, day},
+		"a month is left out": {layout.Timer{Calendar: []string{"*-1..7,9..12-* 00/6:00"}}, 31*day + 6*time.Hour},
+		"a day is left out":   {layout.Timer{Calendar: []string{"Mon..Sat *:*"}}, day + time.Minute},
+		"a random delay":      {layout.Timer{Calendar: []string{"daily"}, RandomDelay: "30m"}, day + 30*time.Minute},
+		"after each run":      {layout.Timer{Calendar: []string{"weekly"}, AfterStart: []string{"1h 30min"}}, 90 * time.Minute},
+		"one invalid event":   {layout.Timer{Calendar: []string{"every day"}, AfterEnd: []string{"6h"}}, 6 * time.Hour},
+		"invalid":             {layout.Timer{Calendar: []string{"0 3 * * *"}, RandomDelay: "5m"}, 0},
+		"in the past":         {layout.Timer{Calendar: []string{"2020-*-* 03:00"}}, 0},
+		"infinite":            {layout.Timer{AfterStart: []string{"infinity"}}, 0},
+		"only at boot":        {layout.Timer{}, 0},
 	} {
 		got, known, err := timerInterval(t.Context(), c.timer, analyzeHere)
 		if got != c.want || !known || err != nil {

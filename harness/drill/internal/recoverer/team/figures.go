@@ -16,7 +16,7 @@ const (
 	// secondsOpen is how many seconds the raw probe latencies are kept before they are reduced to quantiles, because operations
 	// are reported slightly after they finish.
 	secondsOpen = 2
-	// maxProbes is the maximum number of latencies kept per second. A probe is sent every 20 ms, and extra responses arrive in
+	// maxProbes is the maximum number of latencies kept per second. A probe is sent at most every 20 ms, and extra responses arrive in
 	// a burst after an outage.
 	maxProbes = 256
 )

@@ -1,0 +1,52 @@
+package drill
+
+import (
+	"testing"
+
+	. "github.com/onsi/gomega"
+
+	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/check"
+)
+
+func planOnSystemd(t *testing.T, name string, o Options) (plan, Options) {
+	t.Helper()
+	o.Cluster = "systemd"
+	p, err := variant{recover: emptyRunbook(t), options: o}.plan(disaster(t, name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p, o
+}
+
+func TestLightTrafficDoesNotLowerTheRequiredBump(t *testing.T) {
+	g := NewWithT(t)
+	p, _ := planOnSystemd(t, "data-lost", Options{})
+	g.Expect(p.traffic.Rate).To(Equal(lightRate))
+	g.Expect(p.scenario.Hazards).To(ContainElement(check.BumpCoversInterval{Rate: harness.KubernetesTraffic.Rate}))
+
+	p, _ = planOnSystemd(t, "data-lost", Options{Rate: 500})
+	g.Expect(p.traffic.Rate).To(Equal(500))
+	g.Expect(p.scenario.Hazards).To(ContainElement(check.BumpCoversInterval{}), "the user's rate counts")
+}
+
+func TestAnOlderBackupIsOmittedOnlyIfItCannotMatter(t *testing.T) {
+	elsewhere := &harness.Batch{OmitsRetention: true}
+	for _, c := range []struct {
+		disaster string
+		options  Options
+		want     bool
+	}{
+		{"member-lost", Options{Batch: elsewhere}, false},
+		{"member-lost", Options{}, true},
+		{"member-lost", Options{Batch: &harness.Batch{}}, true},
+		{"member-lost", Options{Batch: elsewhere, Complication: harness.BackupMissing}, true},
+		{"data-lost", Options{Batch: elsewhere}, true},
+		{"quorum-lost", Options{Batch: elsewhere}, true},
+		{"prefix-deleted", Options{Batch: elsewhere}, true},
+	} {
+		if p, o := planOnSystemd(t, c.disaster, c.options); p.needsOlderBackup(o) != c.want {
+			t.Errorf("%s with the batch %+v and the complication %q: got %t, want %t", c.disaster, o.Batch, o.Complication, !c.want, c.want)
+		}
+	}
+}
