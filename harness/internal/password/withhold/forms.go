@@ -41,6 +41,7 @@ func publicForms(now time.Time) []form {
 		formOf("#~.#~.#~ v#~.#~.#~", ".#~"), // a version or an address
 		formOf("#~h#~m#~ #~m#~ #~h#~", fraction, "s m"),
 		formOf("0000%%%%%%%%%%%%-0000%%%%%%%%%%%% 00000000%%%%%%%% 100####### 100####"), // etcd's logs, snapshots and revisions
+		formOf("r100####### r100####"),                                                  // such a revision in the name of a starter's archive
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -87,6 +88,7 @@ ConnectionRefusedError: [Errno 111] Connection refused
 curl: (60) SSL certificate problem: unable to get local issuer certificate
 -rw-r--r-- 1 etcd etcd 2.1M Jan  8 09:00 latest.db
 /var/lib/etcd/.staging/20270108T085959Z-Kheb6KWcWl/member/wal/0000000000000002-00000000001e86d9.wal /tmp/tmp.Hu2rc2cdr0
+restoring /mnt/etcd-backups/etcd-20270108T085959Z-r1000712-db-1.tar.age
 +------------------+---------+--------+--------+
 TASK [Stop etcd] ***************************************
 ` + "\x1b[0;31mERROR\x1b[0m: ‘/var/lib/etcd’ → IPv4, TLSv1.3, k8smast…\n") {
@@ -123,6 +125,7 @@ func TestOnlyTheUnknownPartOfAWordIsWithheld(t *testing.T) {
 		`{"token":"«aB#9%zz&Qq»","host":"m1"}`,
 		"card «1234-5678-9012-3456», pin «493817», since «1599398800»",
 		"«Zq7»-Password and «Password123»",
+		"«r4938170» and «r1000712x»",
 	)
 	if a, b := f.Text("/tmp/Ab3dE9fGhi"), f.Text("--data-dir='/tmp/Ab3dE9fGhi/member'"); !strings.Contains(b, a) {
 		t.Errorf("got %q and %q, want the same placeholder", a, b)
@@ -162,16 +165,24 @@ func TestKnownTextNeedsNoMemory(t *testing.T) {
 	}
 }
 
-// BenchmarkText should report at least 50 MB/s.
+// BenchmarkText filters the file that FIREDRILL_BENCH_TEXT names. Without one, the filter for secrets should reach 50 MB/s.
 func BenchmarkText(b *testing.B) {
-	f := newDrillFilter()
 	text := output()
-	b.SetBytes(100 * int64(len(text)))
-	b.ReportAllocs()
-	for b.Loop() {
-		for range 100 {
-			f.Text(text)
+	if file := os.Getenv("FIREDRILL_BENCH_TEXT"); file != "" {
+		content, err := os.ReadFile(file)
+		if err != nil {
+			b.Fatal(err)
 		}
+		text = string(content)
+	}
+	for name, f := range map[string]*Filter{"secrets": newDrillFilter(), "data": New()} {
+		b.Run(name, func(b *testing.B) {
+			b.SetBytes(int64(len(text)))
+			b.ReportAllocs()
+			for b.Loop() {
+				f.Text(text)
+			}
+		})
 	}
 }
 

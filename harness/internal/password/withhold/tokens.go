@@ -122,7 +122,8 @@ func (v *vocabulary) formLength(text string, word int) int {
 		}
 	}
 	isAlone := word == len(text) || strings.IndexByte("-/:.", text[word]) < 0
-	if (!isDigit(text[0]) && (isAlone || word > len("tmp"))) || (isAlone && word <= minUnknown && digitsIn(text) == word) { // only for speed
+	isNumber := isDigit(text[0]) || strings.HasPrefix(text, "r100")
+	if (!isNumber && (isAlone || word > len("tmp"))) || (isAlone && word <= minUnknown && digitsIn(text) == word) { // only for speed
 		return 0
 	}
 	for _, f := range v.forms {
