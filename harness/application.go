@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -126,7 +127,8 @@ type RecordRange struct {
 
 // Has reports whether a record was listed.
 func (l RecordListing) Has(number int64) bool {
-	return slices.ContainsFunc(l.Found, func(r RecordRange) bool { return r.From <= number && number <= r.To })
+	i, _ := slices.BinarySearchFunc(l.Found, number, func(r RecordRange, number int64) int { return cmp.Compare(r.To, number) })
+	return i < len(l.Found) && l.Found[i].From <= number
 }
 
 // Journal describes the log of a unit or a container other than etcd's, as it was at a stage of a drill with applications.

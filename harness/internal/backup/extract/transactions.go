@@ -44,23 +44,26 @@ type transaction struct {
 func cost(key string, value []byte) int { return 3*len(key) + len(value) + keyOverhead }
 
 func (t *transaction) add(key string, value []byte) {
-	name := quote([]byte(key))
+	name := appendQuoted(nil, []byte(key))
 	t.compares = fmt.Appendf(t.compares, "create(%s) = \"0\"\n", name)
-	t.puts = fmt.Appendf(t.puts, "put -- %s %s\n", name, quote(value))
+	t.puts = append(appendQuoted(fmt.Appendf(t.puts, "put -- %s ", name), value), '\n')
 	t.gets = fmt.Appendf(t.gets, "get --keys-only -- %s\n", name)
 	t.keys++
 	t.bytes += cost(key, value)
 }
 
-func (t *transaction) text() []byte {
-	return fmt.Appendf(nil, "%s\n%s\n%s\n", t.compares, t.puts, t.gets)
+// take returns the transaction's text, and empties it. The text is valid until the next call of add.
+func (t *transaction) take() []byte {
+	text := fmt.Appendf(append(append(t.compares, '\n'), t.puts...), "\n%s\n", t.gets)
+	*t = transaction{compares: text[:0], puts: t.puts[:0], gets: t.gets[:0]}
+	return text
 }
 
-// quote returns a string literal of Go in ASCII, which etcdctl reads with %q (Argify and ParseCompare in
+// appendQuoted appends a string literal of Go in ASCII, which etcdctl reads with %q (Argify and ParseCompare in
 // etcdctl/ctlv3/command). strconv takes several times as long for binary values.
-func quote(text []byte) []byte {
+func appendQuoted(quoted, text []byte) []byte {
 	const digits = "0123456789abcdef"
-	quoted := append(make([]byte, 0, 4*len(text)+2), '"')
+	quoted = append(quoted, '"')
 	for _, c := range text {
 		if c < ' ' || c > '~' || c == '"' || c == '\\' {
 			quoted = append(quoted, '\\', 'x', digits[c>>4], digits[c&15])
@@ -92,8 +95,7 @@ func (x *extraction) writeTransactions(ctx context.Context, out *directory, keys
 		if t.bytes+requestOverhead > maxClientBytes {
 			name = fmt.Sprintf("%07d.large.txn", files)
 		}
-		text := t.text()
-		t = transaction{}
+		text := t.take()
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}

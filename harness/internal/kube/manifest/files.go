@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"runtime"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // DefinitionsDir is the subdirectory for CustomResourceDefinitions. kubectl must wait for them before it creates their objects.
@@ -62,21 +65,30 @@ func (o *Object) fileName() string {
 
 // encode writes YAML. It writes JSON if YAML would not give the same objects back, as happens with some control characters.
 func encode(objects []*Object) (text []byte, extension string, err error) {
-	var asJSON, asYAML []byte
-	exact := true
-	for _, o := range objects {
-		want, err := json.Marshal(o.Object)
-		if err != nil {
+	asJSON := make([][]byte, len(objects))
+	asYAML := make([][]byte, len(objects)) // nil for an object that YAML changes
+	for i, o := range objects {
+		if asJSON[i], err = json.Marshal(o.Object); err != nil {
 			return nil, "", fmt.Errorf("encode %q as JSON", o)
 		}
-		document, _ := yaml.JSONToYAML(want) // after an error, got differs
-		got, _ := yaml.YAMLToJSON(document)
-		exact = exact && bytes.Equal(got, want)
-		asJSON = fmt.Appendf(asJSON, "%s\n", want)
-		asYAML = fmt.Appendf(asYAML, "---\n%s", document)
 	}
-	if exact {
-		return asYAML, ".yaml", nil
+
+	var converters crew.Crew
+	cores := runtime.GOMAXPROCS(0)
+	for first := range cores {
+		converters.Go(func() {
+			for i := first; i < len(objects); i += cores {
+				document, _ := yaml.JSONToYAML(asJSON[i]) // after an error, got differs
+				if got, _ := yaml.YAMLToJSON(document); bytes.Equal(got, asJSON[i]) {
+					asYAML[i] = append([]byte("---\n"), document...)
+				}
+			}
+		})
 	}
-	return asJSON, ".json", nil
+	converters.Wait()
+
+	if slices.ContainsFunc(asYAML, func(document []byte) bool { return document == nil }) {
+		return append(bytes.Join(asJSON, []byte("\n")), '\n'), ".json", nil
+	}
+	return slices.Concat(asYAML...), ".yaml", nil
 }
