@@ -1,8 +1,8 @@
 package harness
 
 import (
-	"fmt"
 	"hash/fnv"
+	"strconv"
 )
 
 // MemberWatch records the events that one etcd process sent to a watcher that was connected only to that process. The watcher
@@ -36,8 +36,11 @@ type WatchSpan struct {
 
 // Add counts a change. The digest does not depend on the order of the calls.
 func (s *WatchSpan) Add(e WatchEvent) {
+	line := append(strconv.AppendInt(make([]byte, 0, 128), e.Revision, 10), ' ') // as from fmt.Println, which is much slower
+	line = append(strconv.AppendBool(line, e.Delete), ' ')
+	line = append(strconv.AppendUint(line, e.Value, 10), ' ')
 	h := fnv.New64a()
-	fmt.Fprintln(h, e.Revision, e.Delete, e.Value, e.Key)
+	h.Write(append(append(line, e.Key...), '\n'))
 	s.Events++
 	s.Digest += h.Sum64()
 }

@@ -18,9 +18,11 @@ var workflowCommands = lazyregexp.New(`(^|[\s\p{Z}])(::[A-Za-z])|(##\w*)(\[)`)
 // control sequences, which could disguise the text. Line breaks and tabs are kept. A backslash is inserted into anything that a
 // CI runner would interpret as a command.
 func Printable(text string) string {
-	if strings.Contains(text, "::") || strings.Contains(text, "##") {
-		text = workflowCommands.ReplaceAllString(text, `$1$3\$2$4`)
+	text = withoutWorkflowCommands(text)
+	if !strings.ContainsFunc(text, func(r rune) bool { return (r < ' ' && r != '\n') || r > '~' }) { // only for speed
+		return text
 	}
+
 	plain := func(r rune) bool {
 		return r == '\n' || r == '\t' || unicode.IsGraphic(r) || unicode.Is(unicode.Join_Control, r) // joiners occur in Persian words and emoji
 	}
@@ -31,6 +33,22 @@ func Printable(text string) string {
 		} else {
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		}
+	}
+	return b.String()
+}
+
+// withoutWorkflowCommands tries the pattern only on the lines that can match, which is much faster for a script.
+func withoutWorkflowCommands(text string) string {
+	mayMatch := func(text string) bool { return strings.Contains(text, "::") || strings.Contains(text, "##") }
+	if !mayMatch(text) {
+		return text
+	}
+	var b strings.Builder
+	for line := range strings.Lines(text) {
+		if mayMatch(line) {
+			line = workflowCommands.ReplaceAllString(line, `$1$3\$2$4`)
+		}
+		b.WriteString(line)
 	}
 	return b.String()
 }

@@ -65,7 +65,7 @@ func (r Report) quotesUser(text string, from, to int) bool {
 	}
 	for line := range strings.SplitSeq(r.userText(), "\n") {
 		line = strings.TrimSpace(line)
-		if line == name {
+		if line == name || !strings.Contains(line, name) {
 			continue
 		}
 		for at := range line {

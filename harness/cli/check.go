@@ -62,7 +62,9 @@ func (a *app) checkCommand() *cobra.Command {
 }
 
 func (a *app) checkDrill(dir string, out drillFiles) error {
+	done := a.console.Busy(func() string { return "evaluating the evidence" })
 	report, err := a.rejudge(dir)
+	done()
 	if err != nil {
 		return err
 	}
@@ -107,7 +109,9 @@ func (a *app) checkRehearsal(r reports.Rehearsal, out drillFiles) error {
 }
 
 func (a *app) checkLastCommand(dir string, out drillFiles) error {
-	last, err := batch.LastCommand(dir, a.rejudge, a.console.Say)
+	judge, done := a.busyEvaluating()
+	last, err := batch.LastCommand(dir, judge, a.console.Say)
+	done()
 	if err != nil {
 		return err
 	}

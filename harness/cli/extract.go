@@ -118,7 +118,9 @@ func (a *app) runExtract(ctx context.Context, o extractOptions) error {
 		}
 	}
 
+	done := a.console.Busy(func() string { return "extracting from the backup" })
 	result, err := extract.Run(ctx, o.Options)
+	done()
 	if snapshot.IsUnfit(err) || snapshot.IsNone(err) || errors.Is(err, extract.ErrNotInBackup) {
 		a.console.Complain(err)
 		a.code = exitViolated

@@ -35,7 +35,20 @@ func (a *app) reportCommand() *cobra.Command {
 		Long:  "Merge, compare and summarize the stored results of drills, rehearsals and sweeps.",
 		Example: `  # Show all stored drills in one table
   firedrill report merge firedrill-runs`,
-	}, a.mergeCommand(), a.recordCommand(), a.trendCommand(), a.policiesCommand(), a.interruptionsCommand(), a.versionsCommand())
+	}, a.withProgress(a.mergeCommand()), a.recordCommand(), a.withProgress(a.trendCommand()), a.policiesCommand(),
+		a.withProgress(a.interruptionsCommand()), a.withProgress(a.versionsCommand()))
+}
+
+// withProgress makes a command show that it is still reading results, unless it may be waiting for another command's output.
+func (a *app) withProgress(c *cobra.Command) *cobra.Command {
+	run := c.RunE
+	c.RunE = func(c *cobra.Command, locations []string) error {
+		if !slices.Contains(locations, "-") {
+			defer a.console.Busy(func() string { return "reading the results" })()
+		}
+		return run(c, locations)
+	}
+	return c
 }
 
 func (a *app) mergeCommand() *cobra.Command {

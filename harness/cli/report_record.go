@@ -24,7 +24,9 @@ func (a *app) recordCommand() *cobra.Command {
   firedrill report record firedrill-runs rehearsal.json --operator ann >record.html`,
 		Args: someResults,
 		RunE: func(c *cobra.Command, args []string) error {
-			record, err := a.readRecord(c, planFile, args)
+			judge, done := a.busyEvaluating()
+			defer done()
+			record, err := a.readRecord(c, judge, planFile, args)
 			if err != nil {
 				return err
 			}
@@ -41,9 +43,7 @@ func (a *app) recordCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) readRecord(c *cobra.Command, planFile string, locations []string) (render.Record, error) {
-	judge, done := a.busyEvaluating()
-	defer done()
+func (a *app) readRecord(c *cobra.Command, judge results.Judge, planFile string, locations []string) (render.Record, error) {
 	plan, err := a.recordPlan(c, planFile)
 	if err != nil {
 		return render.Record{}, err

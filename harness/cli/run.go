@@ -78,6 +78,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 			if o.dryRun {
 				o.drill.Flags = a.typedWords(c.Flags()) // for the proposed command
 				defer a.continueDryRun()()
+				defer a.console.Busy(func() string { return "checking the drills and their files" })()
 			}
 			return a.runDrills(c.Context(), o, args)
 		},

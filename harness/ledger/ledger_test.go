@@ -171,7 +171,7 @@ func TestKeysHaveTheirWholeHistoryInOrder(t *testing.T) {
 }
 
 func TestSortingSpillsAndMerges(t *testing.T) {
-	s := sorter{dir: t.TempDir()}
+	s := newSorter(t.TempDir(), 0)
 	body := bytes.Repeat([]byte("x"), 1000)
 	const n = 3 * sortMemory / 1000
 	for i := range uint64(n) {

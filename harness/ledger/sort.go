@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 )
@@ -30,37 +31,37 @@ const sortMemory = 32 << 20
 
 // sorter is an external merge sort. It writes sorted runs that each fit into memory, and then merges them.
 type sorter struct {
-	dir   string
-	arena []byte
-	held  []span
-	runs  []string
+	dir      string
+	arena    []byte
+	held     map[string][]span // by key, each in recording order
+	keyBytes int               // an estimate of the memory for the keys of held
+	runs     []string
 }
 
 // newSorter returns a sorter with enough memory for a usual log of this size. Most logs take less time to sort than all of
 // sortMemory takes to zero.
 func newSorter(dir string, logBytes int64) *sorter {
 	const growth = 3 // an operation is repeated for each of its keys
-	return &sorter{dir: dir, arena: make([]byte, 0, min(growth*logBytes, sortMemory+sortMemory/8))}
+	return &sorter{dir: dir, arena: make([]byte, 0, min(growth*logBytes, sortMemory+sortMemory/8)), held: map[string][]span{}}
 }
 
-// span is an entry in the arena.
+// span is the body of an entry in the arena.
 type span struct {
-	key, body, end int
-	order          uint64
+	start, end int
+	order      uint64
 }
 
-func (s *sorter) entry(p span) entry {
-	return entry{key: s.arena[p.key:p.body], order: p.order, body: s.arena[p.body:p.end]}
-}
-
+// add adds an entry. Its order must not be less than that of an earlier one.
 func (s *sorter) add(key string, order uint64, encode func([]byte) []byte) error {
-	p := span{key: len(s.arena), order: order}
-	s.arena = append(s.arena, key...)
-	p.body = len(s.arena)
+	const keyOverhead = 64
+	start := len(s.arena)
 	s.arena = encode(s.arena)
-	p.end = len(s.arena)
-	s.held = append(s.held, p)
-	if len(s.arena) < sortMemory {
+	spans := s.held[key]
+	if spans == nil {
+		s.keyBytes += len(key) + keyOverhead
+	}
+	s.held[key] = append(spans, span{start, len(s.arena), order})
+	if len(s.arena)+s.keyBytes < sortMemory {
 		return nil
 	}
 	return s.spill()
@@ -70,22 +71,30 @@ func (s *sorter) spill() (err error) {
 	if len(s.held) == 0 {
 		return nil
 	}
-	slices.SortFunc(s.held, func(a, b span) int { return s.entry(a).compare(s.entry(b)) })
 	f, err := os.CreateTemp(s.dir, "run-")
 	if err != nil {
 		return fmt.Errorf("sort the operation log: %w", err)
 	}
 	s.runs = append(s.runs, f.Name())
 	out := bufio.NewWriterSize(f, 256<<10)
-	for _, p := range s.held {
-		if err = writeEntry(out, s.entry(p)); err != nil {
-			break
-		}
-	}
+	err = s.writeHeld(out)
 	s.arena = s.arena[:0]
-	s.held = s.held[:0]
+	clear(s.held)
+	s.keyBytes = 0
 	if err = errors.Join(err, out.Flush(), f.Close()); err != nil {
 		return fmt.Errorf("sort the operation log: %w", err)
+	}
+	return nil
+}
+
+func (s *sorter) writeHeld(out *bufio.Writer) error {
+	for _, key := range slices.Sorted(maps.Keys(s.held)) {
+		name := []byte(key)
+		for _, p := range s.held[key] {
+			if err := writeEntry(out, entry{key: name, order: p.order, body: s.arena[p.start:p.end]}); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }
