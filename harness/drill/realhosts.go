@@ -27,6 +27,15 @@ import (
 // loadLayout reads the cluster that o.Cluster names, or returns nil if it names none. Problems that prevent a drill but allow a
 // dry run are returned in the cluster's Obstacles field.
 func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
+	return layoutBy(layout.Variant.LoadForDryRun, s, o)
+}
+
+// viewLayout is like loadLayout, for a caller that does not change the cluster.
+func viewLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
+	return layoutBy(layout.Variant.View, s, o)
+}
+
+func layoutBy(load func(layout.Variant, string, int, []string) (*layout.Cluster, error), s harness.Scenario, o Options) (*layout.Cluster, error) {
 	if o.Cluster == "" {
 		return nil, nil
 	}
@@ -40,7 +49,7 @@ func loadLayout(s harness.Scenario, o Options) (*layout.Cluster, error) {
 	}
 	moves := harness.NeededBy(s.Break...).Address
 	variant := layout.Variant{Engine: o.engine, TLS: moves || aboutCertificates(s), Addresses: moves, Nodes: o.Kubernetes, Cache: o.Cache}
-	cluster, err := variant.LoadForDryRun(o.Cluster, members, o.EtcdArgs)
+	cluster, err := load(variant, o.Cluster, members, o.EtcdArgs)
 	return cluster, hint.ForOptions(err, "cluster")
 }
 

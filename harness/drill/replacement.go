@@ -28,7 +28,7 @@ func ReplacementOf(s harness.Scenario, o Options) harness.Replacement {
 	if o.Replacement != "" {
 		return o.Replacement
 	}
-	cluster, err := loadLayout(s, o)
+	cluster, err := viewLayout(s, o)
 	if err != nil || cluster == nil {
 		return ""
 	}

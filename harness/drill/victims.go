@@ -17,7 +17,7 @@ import (
 // VictimChoices returns the sets of hosts that a disaster can affect, or only the set that Options.Victims selects. hostnames
 // maps the drill's host names to the user's. VictimChoices starts nothing.
 func VictimChoices(s harness.Scenario, o Options) (choices []harness.Victims, hostnames map[string]string, err error) {
-	cluster, err := loadLayout(s, o)
+	cluster, err := viewLayout(s, o)
 	if err == nil {
 		s, err = resized(s, o, cluster)
 	}

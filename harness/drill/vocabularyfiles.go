@@ -33,7 +33,7 @@ var (
 // its name, its paths and its servers are learned.
 func (v vocabulary) learnFile(path, text string) {
 	lines := strings.Split(strings.TrimSpace(text), "\n")
-	if !codeFile.MatchString(text) {
+	if !analyzed(v, text, "is code", codeFile.MatchString) {
 		isUnit := strings.Contains(text, "[Service]") || strings.Contains(text, "[Unit]")
 		for _, line := range lines {
 			v.learnNames(line)
@@ -57,7 +57,7 @@ func (v vocabulary) learnFile(path, text string) {
 			v.filter.Deny(lines[i])
 			fallthrough
 		default:
-			v.filter.Learn(password.WithoutSuspects(masked))
+			v.filter.Learn(analyzed(v, masked, "without suspects", password.WithoutSuspects))
 		}
 	}
 }
@@ -69,17 +69,20 @@ func (v vocabulary) denyValue(value string) {
 	}
 }
 
-// learnNames learns the setting, the paths, the servers and the variables that a line names.
-func (v vocabulary) learnNames(line string) {
+func (v vocabulary) learnNames(line string) { v.filter.Learn(analyzed(v, line, "names", namesIn)...) }
+
+// namesIn returns the setting, the paths, the servers and the variables that a line names.
+func namesIn(line string) []string {
 	if !strings.ContainsAny(line, "/.=:") {
-		return
+		return nil
 	}
-	v.filter.Learn(variableUse.FindAllString(line, -1)...)
+	names := variableUse.FindAllString(line, -1)
 	for _, pattern := range []*lazyregexp.Regexp{settingName, plainPath, serverName} {
 		for _, found := range pattern.FindAllStringSubmatch(line, -1) {
 			if name := strings.Join(found[1:], ""); !password.LooksRandom(name) {
-				v.filter.Learn(name)
+				names = append(names, name)
 			}
 		}
 	}
+	return names
 }

@@ -3,6 +3,8 @@ package layout
 import (
 	"errors"
 	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 // LoadForDryRun is like Load, but accepts a user's directory whose problems only prevent a drill. They are then in the cluster's
@@ -14,4 +16,10 @@ func (v Variant) LoadForDryRun(name string, members int, etcdArgs []string) (*Cl
 		return found.Cluster, nil
 	}
 	return cluster, err
+}
+
+// View is like LoadForDryRun, but its callers share one cluster through the cache. So they must not change it.
+func (v Variant) View(name string, members int, etcdArgs []string) (*Cluster, error) {
+	inputs := []any{v.Engine, v.TLS, v.Addresses, v.Nodes, members, etcdArgs}
+	return memo.Get(v.Cache, name, inputs, func() (*Cluster, error) { return v.LoadForDryRun(name, members, etcdArgs) })
 }

@@ -63,8 +63,9 @@ func newFileIn(l language, path, text string) file {
 	return f
 }
 
-// analyzed returns the result of an analysis that depends only on the file's path, language and text. Callers share the result.
-func analyzed[T any](f file, name string, analyze func() T) T {
+// analyzed returns the result of an analysis. name must have each of its inputs besides the file's path, language and text. Callers
+// share the result.
+func analyzed[T any](f file, name any, analyze func() T) T {
 	if f.cache == nil {
 		return analyze()
 	}

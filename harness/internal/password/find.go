@@ -188,6 +188,17 @@ func (f file) replaceable(secrets []span) []span {
 // secrets returns the spans of a file that their context marks as secrets. They may overlap. Those in unsure may also be
 // text that the file needs. Both Redact and Masker rely on it.
 func (f file) secrets() (sure, unsure []span) {
+	if f.cache == nil {
+		return f.findSecrets()
+	}
+	found := analyzed(f, [...]any{"secrets", maps.Clone(f.variables)}, func() (both [2][]span) {
+		both[0], both[1] = f.findSecrets()
+		return both
+	})
+	return slices.Clone(found[0]), slices.Clone(found[1])
+}
+
+func (f file) findSecrets() (sure, unsure []span) {
 	arguments := analyzed(f, "arguments", f.passwordArguments)
 	unambiguous := map[int]bool{} // keyed by start offset
 	for _, s := range (search{file: f, arguments: arguments, accepts: namesSecret, skipsAmbiguous: true}).all() {
@@ -244,13 +255,29 @@ var (
 	notification = lazyregexp.New(`(?i)(^|[^a-z])((web)?hooks?|ping|push|heartbeat|bot|slack|discord|telegram)([^a-z]|$)`)
 )
 
+// webURLsIn returns the matches of webURL. It tries only the lines that can have one, which is much faster.
+func webURLsIn(text string) (matches [][]int) {
+	start := 0
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, "://") {
+			for _, match := range webURL.FindAllStringSubmatchIndex(line, -1) {
+				for i, offset := range match {
+					if offset >= 0 {
+						match[i] += start
+					}
+				}
+				matches = append(matches, match)
+			}
+		}
+		start += len(line)
+	}
+	return matches
+}
+
 // inURLs returns the random-looking parts of each URL that contains a token. They are certainly secret in the user part and in
 // a notification URL. Elsewhere they are returned in unsure, because they may be IDs that the script needs.
 func (f file) inURLs() (sure, unsure []span) {
-	if !strings.Contains(f.text, "://") {
-		return nil, nil
-	}
-	for _, match := range webURL.FindAllStringSubmatchIndex(f.text, -1) {
+	for _, match := range webURLsIn(f.text) {
 		if user := (span{match[2], match[3], whole}); user.start >= 0 && isToken(f.value(user)) {
 			sure = append(sure, user)
 		}

@@ -2,6 +2,7 @@ package password
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -97,7 +98,7 @@ func (m *Masker) LearnVariables(env []string) {
 	for _, pair := range env {
 		name, value, _ := strings.Cut(pair, "=")
 		assignment := name + "='" + strings.ReplaceAll(value, "'", "") + "'"
-		masked := m.replaceSpans(assignment, m.learn(assignment))
+		masked := m.learnAndMask(assignment)
 		isPartlyMasked := masked != assignment && masked != name+"='"+mask+"'" // the password in a URL or a login
 		f := newFile("", assignment)
 		isSecret := len(f.replaceable(slices.Concat(f.secrets()))) > 0 || (isDoubtfulName(name) && len(f.suspectLines(nil)) > 0)
@@ -114,14 +115,25 @@ func (m *Masker) LearnVariables(env []string) {
 }
 
 // Learn remembers the passwords in a command or a script, and the variables that hold them.
-func (m *Masker) Learn(script string) { m.learn(script) }
-
-// learn is Learn, and returns the spans to mask.
-func (m *Masker) learn(script string) []span {
+func (m *Masker) Learn(script string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.learn(script)
+}
+
+func (m *Masker) learnAndMask(script string) string {
+	m.mu.Lock()
+	f, literals := m.learn(script)
+	spans := f.toMask(literals)
+	m.mu.Unlock()
+	return m.replaceSpans(script, spans)
+}
+
+// learn is Learn for a caller that holds the lock. It returns the script with its literalSecrets.
+func (m *Masker) learn(script string) (file, []span) {
 	f := m.withVariables(newFileIn(fragment, "", script))
-	for _, s := range slices.DeleteFunc((&search{file: f}).values(), f.isInMessage) {
+	values := func() []span { return slices.DeleteFunc((&search{file: f}).values(), f.isInMessage) }
+	for _, s := range analyzed(f, [...]any{"values", maps.Clone(f.variables)}, values) {
 		value := f.value(s)
 		if name, fallback := variableIn(value); name != "" {
 			m.learnVariable(name, s.kind)
@@ -139,7 +151,7 @@ func (m *Masker) learn(script string) []span {
 	f = m.withVariables(f)
 	literals := f.literalSecrets()
 	m.learnLiterals(f, literals)
-	return f.toMask(literals)
+	return f, literals
 }
 
 func (m *Masker) learnVariable(name string, k kind) {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
 )
 
 // marked are texts with each password between « and ».
@@ -167,4 +169,24 @@ func FuzzMaskArgsKeepsEveryArgument(f *testing.F) {
 			t.Errorf("got %q, want two arguments", got)
 		}
 	})
+}
+
+func TestMaskersWithOneCacheKeepTheirOwnVariables(t *testing.T) {
+	const settings = "CHOSEN=plumtree\n"
+	cache := new(memo.Cache)
+	for _, c := range []struct{ script, want string }{
+		{"echo $CHOSEN", settings},
+		{`etcdctl --password "$CHOSEN" get key`, "CHOSEN=***\n"},
+		{"echo $CHOSEN", settings},
+	} {
+		m := &Masker{Cache: cache}
+		m.Learn(c.script)
+		if got := m.Source("settings.env", settings); got != c.want {
+			t.Errorf("after %q: got %q, want %q", c.script, got, c.want)
+		}
+		m.Learn(settings)
+		if got := m.Known(settings); got != c.want {
+			t.Errorf("after %q and the settings: got %q, want %q", c.script, got, c.want)
+		}
+	}
 }

@@ -20,12 +20,12 @@ func InInputs(o drill.Options, files map[string][]string, values []string) bool 
 	source, _ := runbook.ReadLocal(o.RunbookName) // a drill reports an unreadable runbook
 	dirs := listed(files)
 
-	masker := new(password.Masker)
+	masker := &password.Masker{Cache: o.Cache}
 	runbook.Options(o.Runbook).LearnSecrets(masker, secretfiles.OwnText(source))
 	masker.LearnArguments(values)
 	if o.Cluster != "" {
 		variant := layout.Variant{Nodes: o.Kubernetes, Cache: o.Cache}
-		if cluster, _ := variant.LoadForDryRun(o.Cluster, o.Members, o.EtcdArgs); cluster != nil { // the files of an invalid cluster are searched too
+		if cluster, _ := variant.View(o.Cluster, o.Members, o.EtcdArgs); cluster != nil { // the files of an invalid cluster are searched too
 			cluster.LearnSecrets(masker)
 		}
 	}

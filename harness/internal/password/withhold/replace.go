@@ -16,7 +16,7 @@ func (v *vocabulary) ReplaceOthers(text string, placeholderFor func(unknown stri
 	written := 0
 	for end := 0; end < len(text); end++ {
 		start := end
-		for end < len(text) && (text[end] > ' ' || text[end] == '\x1b') {
+		for end < len(text) && !isBlank(rune(text[end])) {
 			end++
 		}
 		field := text[start:end]

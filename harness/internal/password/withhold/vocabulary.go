@@ -67,9 +67,12 @@ func (v *vocabulary) Add(text string) {
 	if len(v.words)+len(v.fields) > maxWords {
 		return
 	}
-	eachWord(strings.ToLower(text), func(word string) { v.words[word] = max(v.words[word], added) })
-	for field := range strings.FieldsSeq(text) {
+	for field := range strings.FieldsFuncSeq(text, isBlank) {
+		if v.fields[unquoted(field)] { // so its words and symbols were added too
+			continue
+		}
 		v.fields[unquoted(field)] = true
+		eachWord(strings.ToLower(field), func(word string) { v.words[word] = max(v.words[word], added) })
 		for symbols := range strings.FieldsFuncSeq(field, func(r rune) bool { return !isSymbol(r) }) {
 			if run := unquoted(symbols); len(run) > 2 { // a shorter one occurs in many passwords
 				v.fields[run] = true
@@ -77,6 +80,9 @@ func (v *vocabulary) Add(text string) {
 		}
 	}
 }
+
+// isBlank reports whether a character ends a field. An escape does not, because it begins a terminal's colour.
+func isBlank(r rune) bool { return r <= ' ' && r != '\x1b' }
 
 // LearnHosts is like Learn, for the names of the user's hosts. They are shown even next to a secret.
 func (f *Filter) LearnHosts(hosts ...string) {

@@ -23,7 +23,7 @@ func NamesEtcdRelease(cluster string, cache *memo.Cache) bool {
 
 // ReleaseOfNodes returns the etcd release that is specified in a cluster directory.
 func ReleaseOfNodes(cluster string, cache *memo.Cache) (string, error) {
-	nodes, err := layout.Variant{Cache: cache}.LoadForDryRun(cluster, 0, nil) // a drill reports the obstacles
+	nodes, err := layout.Variant{Cache: cache}.View(cluster, 0, nil) // a drill reports the obstacles
 	if err != nil {
 		return "", err
 	}
