@@ -84,7 +84,7 @@ func (s settings) operatorOn(m Member) harness.TLSFiles {
 
 // assignCertificates decides which client on which host uses which certificate. The hosts need their Files and Services.
 func assignCertificates(members, others []*Member, given settings) {
-	var used []ClientFiles // the entries of client-certificates that an application uses
+	var used, ofPatroni []ClientFiles // the entries of client-certificates that an application uses, and those that Patroni uses
 	for _, m := range slices.Concat(members, others) {
 		m.Certificates = slices.Clone(given.Hosts[m.Hostname].Certificates)
 		m.Readable = given.Hosts[m.Hostname].Readable
@@ -99,7 +99,10 @@ func assignCertificates(members, others []*Member, given settings) {
 		for _, entry := range given.Clients {
 			files := entry.On(m.Hostname)
 			isPatronis := slices.ContainsFunc(patronis, func(p PatroniNode) bool { return p.TLS.ClientCert == files.ClientCert })
-			if isPatronis || (isOther && (m.hasCertificate(files.ClientKey) || m.mentions(files.ClientCert))) {
+			if isPatronis {
+				ofPatroni = append(ofPatroni, entry)
+			}
+			if isPatronis || m.servicesMention(files.ClientCert) || (isOther && (m.hasCertificate(files.ClientKey) || m.mentions(files.ClientCert))) {
 				used = append(used, entry)
 			}
 			if isOther && given.Auth != CertificateAuth { // otherwise the host's name is its user
@@ -112,7 +115,7 @@ func assignCertificates(members, others []*Member, given settings) {
 		for _, entry := range used {
 			m.ApplicationKeys = append(m.ApplicationKeys, entry.On(m.Hostname).ClientKey)
 		}
-		m.OperatorTLS = cmp.Or(given.operatorOn(*m), m.assumeOperator(given.Auth == CertificateAuth))
+		m.OperatorTLS = cmp.Or(given.operatorOn(*m), m.assumeOperator(given.Auth == CertificateAuth, ofPatroni))
 	}
 }
 
@@ -123,6 +126,18 @@ func (m Member) hasCertificate(key string) bool {
 // mentions reports whether a file in the host's own directory has a path.
 func (m Member) mentions(name string) bool {
 	return slices.ContainsFunc(m.Files, func(f File) bool { return !f.IsShared() && strings.Contains(f.text(), name) })
+}
+
+// servicesMention reports whether the units, scripts or environment files of the host's Services have a path.
+func (m Member) servicesMention(name string) bool {
+	survey := NewSurvey(m.Hostname, m.Aliases, func(pattern string) []File {
+		return slices.DeleteFunc(slices.Clone(m.Files), func(f File) bool { matches, _ := path.Match(pattern, f.Path); return !matches })
+	})
+	for _, s := range m.Services {
+		survey.AddUnit(s.Unit)
+		survey.AddEnvironmentFiles(s.Unit)
+	}
+	return Member{Files: survey.Files()}.mentions(name)
 }
 
 // assumeCertificate adds an application's certificate that cluster.yaml does not describe. It has no common name, because with
@@ -156,7 +171,10 @@ func (m Member) CommonName(machine string) string {
 // assumeOperator chooses the certificate of a member's tools if cluster.yaml has no operator-certificate. An entry of
 // client-certificates may exist only on other machines. So it is taken only if it lies where an import finds it, or if etcd's own
 // certificate may not work.
-func (m Member) assumeOperator(namesUser bool) harness.TLSFiles {
+//
+// An application's entry is taken only if it may be the only one that works. Patroni's never is, because Patroni uses etcd's
+// gateway. That connects with etcd's own certificate, and accepts none that names a user (server/embed/serve.go).
+func (m Member) assumeOperator(namesUser bool, ofPatroni []ClientFiles) harness.TLSFiles {
 	needsAnother := namesUser || !m.trustsPeers()
 	var ofNode, listed, shared []harness.TLSFiles
 	for _, c := range m.Clients {
@@ -165,7 +183,8 @@ func (m Member) assumeOperator(namesUser bool) harness.TLSFiles {
 		case !slices.Contains(m.OperatorKeys, c.ClientKey):
 			ofNode = append(ofNode, c)
 		case slices.Contains(m.ApplicationKeys, c.ClientKey):
-			if needsAnother && isBesideEtcds {
+			isPatronis := slices.ContainsFunc(ofPatroni, func(f ClientFiles) bool { return f.On(m.Hostname).ClientKey == c.ClientKey })
+			if needsAnother && isBesideEtcds && !isPatronis {
 				shared = append(shared, c)
 			}
 		case needsAnother || isBesideEtcds:

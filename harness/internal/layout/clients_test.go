@@ -33,6 +33,7 @@ func TestOnlyACertificateOfTheServersIsTheOperators(t *testing.T) {
 		beside = "client-certificates: [{cert: /pki/app.crt, key: /pki/app.key}]\n"
 		both   = "client-certificates: [{cert: /pki/app.crt, key: /pki/app.key}, {cert: /pki/root.crt, key: /pki/root.key}]\n"
 		web    = "-- web/etc/shop.env --\nCERT=/pki/app.crt\n"
+		job    = "-- db/usr/local/bin/save --\nCERT=/pki/app.crt\n"
 	)
 	for name, c := range map[string]struct{ archive, want string }{
 		"Patroni's":                    {pg + far + patroniOn("pg", "/app"), "/pki/peer.crt"},
@@ -42,6 +43,7 @@ func TestOnlyACertificateOfTheServersIsTheOperators(t *testing.T) {
 		"before an administrator's":    {"auth: certificate\n" + both + web, "/pki/root.crt"},
 		"of no known client":           {far, "/pki/peer.crt"},
 		"of an earlier import":         {beside, "/pki/app.crt"},
+		"a job's, next to Patroni":     {onDB + beside + job + patroniOn("db", "/app"), "/pki/app.crt"},
 		"the only one that may log in": {"auth: certificate\n" + beside + web, "/pki/app.crt"},
 		"stated":                       {both + "operator-certificate: {cert: /root/%H.crt, key: /root/%H.key}\n", "/root/db.crt"},
 		"stated for the host":          {both + "hosts: {db: {operator-certificate: {cert: /pki/db.crt, key: /pki/db.key}}}\n", "/pki/db.crt"},
@@ -55,6 +57,36 @@ func TestOnlyACertificateOfTheServersIsTheOperators(t *testing.T) {
 			if !m.IsEtcdKey(m.OperatorTLS.ClientKey) {
 				g.Expect(m.ToolClients()).To(ContainElement(m.OperatorTLS), "the certificates that are issued and backed up")
 			}
+
+			d, err := ReadDirectory("c")
+			g.Expect(err).NotTo(HaveOccurred())
+			g.Expect(d.Hosts[0].Member.OperatorTLS).To(Equal(m.OperatorTLS))
+		})
+	}
+}
+
+func TestAnApplicationsCertificateBesideEtcdsChangesNoTool(t *testing.T) {
+	const (
+		listed = "client-certificates: [{cert: /pki/app.crt, key: /pki/app.key}]\n"
+		onDB   = "hosts: {db: {units: [patroni]}}\n"
+		onPG   = "hosts: {pg: {etcd: false, units: [patroni]}}\n"
+		shop   = "hosts: {db: {units: [shop]}}\n-- db/etc/systemd/system/shop.service --\n[Service]\nExecStart=/usr/bin/shop"
+	)
+	twoCAs := strings.Replace(memberWithTLS, "peer-trusted-ca-file=/pki/ca.crt", "peer-trusted-ca-file=/pki/peers.crt", 1)
+	for name, c := range map[string]struct{ member, application string }{
+		"Patroni on a member, with two CAs":      {twoCAs, onDB + patroniOn("db", "/pki")},
+		"Patroni on a member, with certificates": {memberWithTLS, "auth: certificate\n" + onDB + patroniOn("db", "/pki")},
+		"Patroni on its own host, with two CAs":  {twoCAs, onPG + patroniOn("pg", "/pki")},
+		"in a unit on a member":                  {memberWithTLS, shop + " --cert /pki/app.crt\n"},
+		"in its environment file":                {memberWithTLS, shop + "\nEnvironmentFile=/etc/shop.env\n-- db/etc/shop.env --\nCERT=/pki/app.crt\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			write(t, c.member+"-- cluster.yaml --\n"+listed+c.application)
+			m := load(t, "c", 0).Members[0]
+			g := NewWithT(t)
+			g.Expect(m.OperatorTLS).To(Equal(m.OwnClient()))
+			g.Expect(m.ToolClients()).To(BeEmpty())
 
 			d, err := ReadDirectory("c")
 			g.Expect(err).NotTo(HaveOccurred())
