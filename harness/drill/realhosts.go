@@ -148,8 +148,7 @@ func (p *plan) onRealHosts(o Options) (err error) {
 	s.Given.Grown = false
 	s.Given.Auth = p.layout.Auth != nil
 	p.mayLack = p.kind.manual
-	p.traffic.Rate = min(p.traffic.Rate, lightRate)
-	p.probeEvery = lightProbeEvery
+	p.lightenTraffic(o)
 	if s.Backups.Every > 0 && o.BackupEvery == 0 {
 		s.Backups.Every = max(s.Backups.Every, minBackupInterval)
 	}
@@ -172,9 +171,10 @@ func (p *plan) onRealHosts(o Options) (err error) {
 }
 
 // needsOlderBackup reports whether the user's job must run twice before the fault. It need not if the recovery has no backup to
-// choose, and a different drill of the plan shows that the job works more than once.
+// choose, and a different drill of the plan shows that the job works more than once. That is enough only for the starter job: if
+// the user's own works only once, the runbook would be blamed for its next run.
 func (p *plan) needsOlderBackup(o Options) bool {
-	isTestedElsewhere := o.Batch != nil && o.Batch.OmitsRetention
+	isTestedElsewhere := o.Batch != nil && o.Batch.OmitsRetention && p.layout != nil && p.layout.HasStarterJob()
 	return !isTestedElsewhere || p.complication != nil || mayRestoreBackup(p.scenario.Promises)
 }
 
@@ -188,6 +188,18 @@ const (
 	// lightProbeEvery is the time between two probes. Recording a single command takes longer.
 	lightProbeEvery = 50 * time.Millisecond
 )
+
+// lightenTraffic leaves the traffic of a sweep as it is, because sweeps of different releases are compared. Kubernetes nodes and
+// Ansible always need the CPU time.
+func (p *plan) lightenTraffic(o Options) {
+	isSweep := o.RestoreOnly || hasCheck(o.Promises, check.LossWithinPolicy{})
+	if !isSweep {
+		p.probeEvery = lightProbeEvery
+	}
+	if usesAnsible := p.layout.Workstation.Collections; !isSweep || usesAnsible || o.Kubernetes {
+		p.traffic.Rate = min(p.traffic.Rate, lightRate)
+	}
+}
 
 // onRealNodes adapts the plan to Kubernetes nodes, and rejects the options that they do not support.
 func (p *plan) onRealNodes(o Options) error {

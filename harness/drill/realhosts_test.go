@@ -7,6 +7,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
+	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func planOnSystemd(t *testing.T, name string, o Options) (plan, Options) {
@@ -24,6 +25,9 @@ func TestLightTrafficDoesNotLowerTheRequiredBump(t *testing.T) {
 	p, _ := planOnSystemd(t, "data-lost", Options{})
 	g.Expect(p.traffic.Rate).To(Equal(lightRate))
 	g.Expect(p.scenario.Hazards).To(ContainElement(check.BumpCoversInterval{Rate: harness.KubernetesTraffic.Rate}))
+
+	p, _ = planOnSystemd(t, "data-lost", Options{Promises: []harness.Check{check.LossWithinPolicy{Interval: 1}}})
+	g.Expect(p.traffic.Rate).To(Equal(harness.KubernetesTraffic.Rate), "a sweep keeps its traffic")
 
 	p, _ = planOnSystemd(t, "data-lost", Options{Rate: 500})
 	g.Expect(p.traffic.Rate).To(Equal(500))
@@ -45,7 +49,12 @@ func TestAnOlderBackupIsOmittedOnlyIfItCannotMatter(t *testing.T) {
 		{"quorum-lost", Options{Batch: elsewhere}, true},
 		{"prefix-deleted", Options{Batch: elsewhere}, true},
 	} {
-		if p, o := planOnSystemd(t, c.disaster, c.options); p.needsOlderBackup(o) != c.want {
+		p, o := planOnSystemd(t, c.disaster, c.options)
+		p.layout.Job = &layout.BackupJob{}
+		if !p.needsOlderBackup(o) {
+			t.Errorf("%s: the user's own job runs only once before the fault, want twice", c.disaster)
+		}
+		if p.layout.Job.Starter = true; p.needsOlderBackup(o) != c.want {
 			t.Errorf("%s with the batch %+v and the complication %q: got %t, want %t", c.disaster, o.Batch, o.Complication, !c.want, c.want)
 		}
 	}

@@ -3,6 +3,7 @@
 declare -A seen=()        # what the hosts have reported, by HOST,KEY
 declare -A login=()       # how a host is reached, by HOST,KEY
 declare -A predecessor=() # the host whose place a new host takes
+port_seconds=2            # how long try_ports waits
 
 # step HOSTS FUNCTION ARGUMENT... calls a function on the hosts at the same time, and ends the script if it fails on one.
 step() { try_step "$@" || fail_step "${*:2:1}"; }
@@ -76,7 +77,7 @@ host_program() {
     local host=$1 is_claimed=${claimed[$1]:-} previous_run=${seen[$1,record_run]:-} etcd_user=''
     [[ $auth != password ]] || etcd_user=${ETCDCTL_USER:-}
     local has_archives=$backups_use_age$has_host_files$chosen_archive
-    declare -p host is_claimed previous_run etcd_user has_archives run_id stamp timeout checks_only restarts_etcd restores_data \
+    declare -p host is_claimed previous_run etcd_user has_archives port_seconds run_id stamp timeout checks_only restarts_etcd restores_data \
         staging_dir auth config_files etcd_version predecessor name peer_url client_url host_facts "${host_facts[@]}"
     cat "$scratch/host-library"
 }
@@ -100,7 +101,7 @@ quote_words() {
 run_ssh() {
     local flags
     read_fact ssh_options "$1"
-    read -ra flags <<<"-T -o BatchMode=yes -o ConnectTimeout=${login[$1,patience]:-10} -o ServerAliveInterval=10 ${login[$1,sharing]:-} $fact"
+    read -ra flags <<<"-T -o BatchMode=yes -o ConnectTimeout=${login[$1,patience]:-10} -o ServerAliveInterval=10 ${login[$1,sharing]:-} ${login[$1,ciphers]:-} $fact"
     # shellcheck disable=SC2029 # the command is quoted
     ssh "${flags[@]}" "${ssh_host[$1]}" "$2" <&0 >"$scratch/$1.out" 2>"$scratch/$1.errors" 4>&- &
     wait $! # unlike a command in the foreground, this lets the job react to a signal
@@ -113,9 +114,9 @@ run_ssh() {
 connect() {
     local host shared=() fresh=()
     for host; do
-        if [[ ${login[$host,watched]:-} && ! -s $scratch/$host.ended ]]; then
+        if is_still_silent "$host"; then
             seen[$host,state]=unreachable seen[$host,ssh_error]=${login[$host,watched]}
-        elif [[ -z ${login[$host,sharing]:-} && $(ssh -G "${ssh_host[$host]}" 2>/dev/null) == *$'\ncontrolpath '* ]]; then
+        elif [[ -z ${login[$host,sharing]:-} ]] && read_ssh_settings "$host"; then
             shared+=("$host")
         else
             fresh+=("$host")
@@ -134,9 +135,30 @@ connect() {
     for host in "${fresh[@]}"; do read_login "$host"; done
 }
 
+# read_ssh_settings HOST reports whether you share connections yourself. If your settings allow AES-GCM, it prefers that, because
+# the default cipher needs several times as much processor time for a snapshot.
+read_ssh_settings() {
+    local flags settings cipher=aes256-gcm@openssh.com pattern=$'\nciphers ([^\n]+)'
+    read_fact ssh_options "$1"
+    read -ra flags <<<"$fact"
+    settings=$(ssh -G "${flags[@]}" "${ssh_host[$1]}" 2>/dev/null) || true
+    if [[ $settings =~ $pattern && ${BASH_REMATCH[1]} == *$cipher* ]]; then login[$1,ciphers]="-c $cipher,${BASH_REMATCH[1]}"; fi
+    [[ $settings == *$'\ncontrolpath '* ]]
+}
+
+# is_still_silent HOST ends the attempts of await_return, unless none of them has got a TCP connection.
+is_still_silent() {
+    [[ ${login[$1,watched]:-} ]] || return
+    [[ -s $scratch/$1.ended || $(<"$scratch/$1.errors") == *'Connection established'* ]] || return 0
+    job_hosts=("$1")
+    await_jobs 0 ssh
+    return 1
+}
+
 # await_return HOST keeps trying a host that is silent, so that no inspection has to wait for that. It never repeats a refused login.
 await_return() {
     local began=$SECONDS
+    login[$1,sharing]='-v -o ControlPath=none'
     while ! run_ssh "$1" true && ((SECONDS - began > 1)) && is_silent "$1" && kill -0 $$; do began=$SECONDS; done 2>/dev/null
 }
 

@@ -210,7 +210,7 @@ check_fencing() {
             *) urls+=("${peer_url[$host]}") ;;
         esac
     done
-    if answers "${urls[@]}"; then
+    if still_answers "${urls[@]}"; then
         problems+=("etcd still runs at $answering, but is left out, which can split the cluster: stop it, or let this script reach it")
     fi
 }

@@ -131,7 +131,7 @@ sort_members() {
             fi
         elif is_among "$url" "${replaced[@]}" || overlap "$host ${names[at]} $id" "${without[*]}"; then
             leaving+=("$id")
-            ! answers "$url" || problems+=("the member at $url would be removed, but it still runs: stop it first, if you mean that one")
+            ! still_answers "$url" || problems+=("the member at $url would be removed, but it still runs: stop it first, if you mean that one")
         elif [[ -z $host ]]; then
             staying+=("$id")
             [[ $is_voter ]] && answers "$url" || problems+=("the member at $url does not serve: start it, or add --without $id")

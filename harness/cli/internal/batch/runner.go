@@ -140,6 +140,12 @@ func (r Runner) run(ctx context.Context, j Job, d *display) (outcomes []render.O
 		r.hold(ctx, enter)
 	}
 	begun := time.Now()
+	awaitTurn := j.Options.AwaitTurn
+	j.Options.AwaitTurn = func() { // that time belongs to the previous drill
+		waiting := time.Now()
+		awaitTurn()
+		begun = begun.Add(time.Since(waiting))
+	}
 	occurrence := harness.FirstTime
 	j.Options.FirstHeld = func(report reports.Report) {
 		d.result(report)

@@ -21,11 +21,12 @@ const (
 )
 
 // These scripts print the host's time, since when a unit or a container runs, and its log. Each entry begins with its time. For a
-// unit that does not run, the second line is "stopped", and systemd's last entry about a request to stop it.
+// unit that does not run, the second line is "stopped", and systemd's entry about a request to stop it, unless a start has followed.
 const (
 	readUnit = `date +%%s.%%N
 systemctl is-active --quiet %[1]s && date +%%s -d "$(systemctl show --property=ActiveEnterTimestamp --value %[1]s)" ||
-echo "stopped $(journalctl --quiet --output=short-unix --lines=1 UNIT=%[1]s JOB_TYPE=stop)"
+{ last() { journalctl --quiet --lines=1 "$@" UNIT=%[1]s JOB_TYPE=stop JOB_TYPE=start; }
+echo "stopped $([ "$(last --output=cat --output-fields=JOB_TYPE)" != stop ] || last --output=short-unix)"; }
 journalctl --quiet --output=short-unix --no-hostname --lines=2000 --unit=%[1]s`
 	readContainer = `date +%%s.%%N
 docker inspect --format '{{if .State.Running}}{{.State.StartedAt}}{{end}}' %[1]s && docker logs --timestamps --tail 2000 %[1]s 2>&1`

@@ -76,17 +76,33 @@ func expectCalls(t *testing.T, r starter.Runbook, prepare string, patterns map[s
 // The function ssh fails with the text of the file "error", until that is gone. An attempt in the background lasts until the test ends it.
 func TestOnlyTheFirstInspectionWaitsForASilentHost(t *testing.T) {
 	const slowSSH = `
-		sockets=$PWD; prepare_jobs; trap stop_jobs EXIT; mkfifo answer
-		ssh() { [[ $1 != -G ]] || return 0; echo "${*: -1}" >>calls; [[ ${*: -1} != true ]] || read -r <answer
+		sockets=$PWD; prepare_jobs; trap stop_jobs EXIT; mkfifo answer; exec 5<>answer
+		ssh() { [[ $1 != -G ]] || return 0; echo "${*: -1}" >>calls; [[ ${*: -1} != true ]] || read -r -u 5
 			[[ ! -e error ]] || { cat error >&2; return 255; }; echo state unknown; }
 		look() { seen=(); connect m1; echo "${seen[m1,state]} after $(grep -cx sh calls)"; }
 		silent() { echo "ssh: connect to host m1 port 22: No route to host" >error; }
-		attempt_ends() { echo >answer; wait "${job_pid[m1]}" || true; }
+		attempt_begins() { until grep -qx true calls; do :; done; }
+		attempt_ends() { echo >&5; wait "${job_pid[m1]}" || true; }
 	`
 	expectCalls(t, generate(t, "systemd", "data-lost"), slowSSH, map[string]string{
-		"silent; look; look; echo ${seen[m1,ssh_error]}":     "^unreachable after 1\nunreachable after 1\nssh: connect to host m1 .*",
-		"silent; look; rm error; attempt_ends; look":         "^unreachable after 1\nunknown after 2\n$",
-		"echo Permission denied >error; look; look; jobs -r": "^unreachable after 1\nunreachable after 2\n$",
+		"silent; look; look; echo ${seen[m1,ssh_error]}":                                                   "^unreachable after 1\nunreachable after 1\nssh: connect to host m1 .*",
+		"silent; look; rm error; attempt_ends; look":                                                       "^unreachable after 1\nunknown after 2\n$",
+		"silent; look; attempt_begins; echo 'debug1: Connection established.' >>m1.errors; rm error; look": "^unreachable after 1\nunknown after 2\n$",
+		"echo Permission denied >error; look; look; jobs -r":                                               "^unreachable after 1\nunreachable after 2\n$",
+	})
+}
+
+func TestTheFasterCipherIsUsedOnlyIfTheSettingsAllowIt(t *testing.T) {
+	const prepare = `ssh() { printf 'user x\nciphers %s\nmacs y\n' "$allowed"; }; show() { read_ssh_settings m1 || echo "[${login[m1,ciphers]:-}]"; }`
+	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
+		"allowed=aes128-ctr,aes256-gcm@openssh.com; show": `^\[-c aes256-gcm@openssh.com,aes128-ctr,aes256-gcm@openssh.com\]`,
+		"allowed=aes128-ctr; show":                        `^\[\]`,
+	})
+}
+
+func TestOnlyTheLookBeforeTheFirstQuestionIsBrief(t *testing.T) {
+	expectCalls(t, generate(t, "systemd", "data-lost"), `answers() { echo "$port_seconds"; }`, map[string]string{
+		"still_answers x; answers x; was_confirmed[q]=yes; still_answers x": "^0.3\n2\n2\n$",
 	})
 }
 

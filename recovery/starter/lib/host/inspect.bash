@@ -122,14 +122,14 @@ report_other_data() {
     report kept kept_revision copy copy_revision
 }
 
-# try_ports URL... reports the URLs at which something listens. TCP repeats a lost request after 1 s (RFC 6298).
+# try_ports URL... reports the URLs at which something listens.
 try_ports() {
     local url address
     printf answering
     for url; do
         address=${url#*//}
         # shellcheck disable=SC2016 # the inner bash expands it
-        timeout 1.25 bash -c ': <"/dev/tcp/${0//[][]/}/$1"' "${address%:*}" "${address##*:}" 2>/dev/null && printf ' %s' "$url" &
+        timeout "${port_seconds:-2}" bash -c ': <"/dev/tcp/${0//[][]/}/$1"' "${address%:*}" "${address##*:}" 2>/dev/null && printf ' %s' "$url" &
     done
     wait
     echo

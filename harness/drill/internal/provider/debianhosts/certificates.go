@@ -162,11 +162,11 @@ func (p *Provider) giveKeysToUsers(ctx context.Context, h harness.Host) error {
 // keyUsers returns the users who need a private key, besides root and etcd's. The ssh user is left out even if it runs the
 // backup job, because a key is private if that user cannot read it.
 func (p *Provider) keyUsers(m layout.Member, c layout.Certificate) []string {
-	if c.Owner != "" {
+	users := m.PatroniReaders(c.Key) // Patroni may read its key through a group
+	if c.Owner != "" && len(users) == 0 {
 		return []string{c.Owner}
 	}
-	users := m.PatroniReaders(c.Key)
-	if m.Job != nil && c.Private {
+	if m.Job != nil && c.Private && c.Owner == "" {
 		others := []string{"root", m.User, cmp.Or(m.Login.User, p.layout.SSHUser)}
 		users = append(users, slices.DeleteFunc(slices.Clone(m.Job.Users), func(user string) bool { return slices.Contains(others, user) })...)
 	}
