@@ -72,9 +72,9 @@ func numbered(jobs []Job, repeat int, shard Shard) []Job {
 // How long a drill takes on two cores, without a large database, and with its images built.
 const (
 	aboutDrill            = 30 * time.Second
-	aboutDrillOnRealHosts = 40 * time.Second
+	aboutDrillOnRealHosts = 30 * time.Second
 	aboutDrillOnNodes     = 5 * time.Minute
-	aboutBackupJob        = 20 * time.Second // in addition, for the runs of the cluster's own job
+	aboutBackupJob        = 10 * time.Second // in addition, for the runs of the cluster's own job
 )
 
 // Forecast describes the jobs for a dry run.

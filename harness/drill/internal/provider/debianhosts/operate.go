@@ -66,7 +66,7 @@ func (p *Provider) BeforeRecovery(ctx context.Context, r site.Recovery) error {
 
 // prepareManual leaves the hosts and the clients as an engineer on call would find them.
 func (p *Provider) prepareManual(ctx context.Context, r site.Recovery) error {
-	if err := errors.Join(p.notePods(ctx, false), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop)); err != nil {
+	if err := errors.Join(p.notePods(ctx, false), p.site.Hosts.Everywhere(ctx, p.ageCrashLoop), p.site.Hosts.Everywhere(ctx, p.ageConnections)); err != nil {
 		return err
 	}
 	// The fault and ageCrashLoop stop etcd with systemctl, which also stops the units that require etcd. A crash would not, so
@@ -86,6 +86,19 @@ func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
 		return nil // a host that is off has no start limit
 	}
 	return p.expireStartLimit(ctx, h)
+}
+
+// ageConnections ends a host's connections to the addresses that no machine has any more, as their timeouts would within minutes.
+// If a member is removed while the leader still writes to such a connection, the leader stops for several seconds (removePeer in
+// server/etcdserver/api/rafthttp/transport.go waits for that write, and holds the lock that sending needs).
+func (p *Provider) ageConnections(ctx context.Context, h harness.Host) error {
+	for _, lost := range p.layout.Lost {
+		address := p.site.Hosts.LastAddress(lost)
+		if p.layout.Successor(lost) != lost && address != "" {
+			_, _ = h.Run(ctx, "ss --kill --tcp state established dst "+words.Quote(address)) // the host may be off, or the kernel unable
+		}
+	}
+	return nil
 }
 
 // expireStartLimit stops a failing unit if it would reach its start limit, and then resets that limit.
