@@ -39,6 +39,9 @@ func applicationCases() []drillCase {
 		applicationCase(patroni("Patroni with a stale leader", staleLeader, ""), expectSamePrimary),
 		applicationCase(patroni("Patroni after a switchover", staleLeader, settings+"    before-strike: /usr/local/bin/switch-over\n"), expectOldPrimaryBack),
 		applicationCase(realDrill{name: "Patroni loses rows", scenario: "data-lost", cluster: "patroni", runbook: "bad-restart.sh", added: laggingReplica}, expectRowsLost),
+		applicationCase(realDrill{
+			name: "Patroni cannot start", scenario: "data-lost", cluster: "patroni", runbook: "restore.sh", added: patroniWithPasswords,
+		}, expectPatronisLogQuoted),
 
 		applicationCase(records("records kept", "--arg restart --rto 5m"), expectRecordsKept),
 		applicationCase(records("records lost", "--arg revert"), expectRecordsLost),
@@ -83,6 +86,15 @@ func applicationCases() []drillCase {
 
 //go:embed testdata/switchover.txtar
 var laggingReplica string
+
+// patroniWithPasswords keeps Debian's Patroni from starting. It cannot log in to the built-in etcd.
+const patroniWithPasswords = `-- cluster.yaml --
+auth: password
+passwords: {root: made-up-3}
+-- all/etc/systemd/system/patroni.service.d/login.conf --
+[Service]
+Environment=PATRONI_ETCD3_USERNAME=patroni PATRONI_ETCD3_PASSWORD=made-up-4
+`
 
 // revertsAndStops restores an older backup, gives orders its old data, and fails.
 const revertsAndStops = `-- run.sh --
@@ -232,6 +244,13 @@ func expectNoStrike(report reports.Report) {
 	expectVerdict(report, harness.Inconclusive)
 	expectFinding(report, "applications-worked", harness.Inconclusive, "no-such-program: not found")
 	Expect(report.Backups).To(BeEmpty())
+	Expect(report.Strikes).To(BeEmpty())
+}
+
+func expectPatronisLogQuoted(report reports.Report) {
+	expectVerdict(report, harness.Inconclusive)
+	expectFinding(report, "applications-worked", harness.Inconclusive, "the last error of patroni on pg-")
+	expectFinding(report, "applications-worked", harness.Inconclusive, `is "patroni[`) // the error depends on whether it started before etcd required a login
 	Expect(report.Strikes).To(BeEmpty())
 }
 
