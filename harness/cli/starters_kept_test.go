@@ -75,7 +75,11 @@ func keepPatroni(t *testing.T) keptDrill {
 }
 
 func TestRealHostsKeepPatronisRowsWithStarterRunbooks(t *testing.T) {
-	for _, names := range [][]string{{"refusals", "rolled-back"}, {"interrupted", "newest-unreachable", "promoted-replica"}} { // each part fits a shard
+	for _, names := range [][]string{ // each part fits a shard
+		{"refusals", "rolled-back"},
+		{"interrupted", "newest-unreachable", "promoted-replica"},
+		{"no-switchover", "stopped-replica"},
+	} {
 		t.Run(names[0], func(t *testing.T) {
 			needs.Declare(t, needs.Docker, needs.Slow)
 			kept := keepPatroni(t)
