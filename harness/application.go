@@ -142,7 +142,7 @@ type Journal struct {
 	ErrorAt   time.Duration `json:"error_at_ns,omitempty"`
 	// Unrestarted is true if the unit has been running since before the fault.
 	Unrestarted bool `json:"unrestarted,omitempty"`
-	// StoppedAt is when systemd was last asked to stop the unit. It is 0 if the unit runs, or was never stopped on request.
+	// StoppedAt is when systemd was last asked to stop the unit. It is 0 if there was no such request, or a start followed it.
 	StoppedAt time.Duration `json:"stopped_at_ns,omitempty"`
 }
 

@@ -180,7 +180,7 @@ answers() {
     [[ $answering ]]
 }
 
-# still_answers URL... is for members that must be gone. It is brief until the first question, because every change follows another look.
+# still_answers URL... is for members that must be gone. It is brief until the first question, because etcd is changed only after another look.
 still_answers() { if ((${#was_confirmed[@]})); then answers "$@"; else port_seconds=0.3 answers "$@"; fi; }
 
 # leave_out HOST... moves hosts from the list hosts to the list left_out.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -88,14 +89,20 @@ func (p *Provider) ageCrashLoop(ctx context.Context, h harness.Host) error {
 	return p.expireStartLimit(ctx, h)
 }
 
-// ageConnections ends a host's connections to the addresses that no machine has any more, as their timeouts would within minutes.
+// ageConnections ends etcd's connections to the peers whose addresses no machine has any more, as its timeouts would within a
+// minute. Those of clients stay, because they may hang for ever.
 // If a member is removed while the leader still writes to such a connection, the leader stops for several seconds (removePeer in
 // server/etcdserver/api/rafthttp/transport.go waits for that write, and holds the lock that sending needs).
 func (p *Provider) ageConnections(ctx context.Context, h harness.Host) error {
+	peer, err := url.Parse(p.layoutOf(h.Name()).PeerURL)
+	if err != nil {
+		return err
+	}
 	for _, lost := range p.layout.Lost {
-		address := p.site.Hosts.LastAddress(lost)
-		if p.layout.Successor(lost) != lost && address != "" {
-			_, _ = h.Run(ctx, "ss --kill --tcp state established dst "+words.Quote(address)) // the host may be off, or the kernel unable
+		if address := p.site.Hosts.LastAddress(lost); p.layout.Successor(lost) != lost && address != "" {
+			// A member writes to the connections that its peers have opened.
+			filter := words.Quote(fmt.Sprintf("dst %s and sport = :%s", address, peer.Port()))
+			_, _ = h.Run(ctx, "ss --kill --tcp state established "+filter) // the host may be off, or the kernel unable
 		}
 	}
 	return nil

@@ -109,7 +109,7 @@ const catchUp = time.Second
 // try starts the job once.
 func (j *Job) try(ctx context.Context) (a attempt, err error) {
 	asked := j.site.Recorder.Now()
-	current := j.lowestRevision(ctx)
+	current := j.currentRevision(ctx)
 	due := time.Now().Add(catchUp)
 	if j.cluster.HasStarterJob() { // it asks etcd for a snapshot, and copies no database file
 		due = j.last.started.Add(j.last.took + catchUp)
@@ -151,6 +151,20 @@ func (j *Job) tryNow(ctx context.Context, current int64) (a attempt, err error) 
 		a.failure.DiskFull = j.isDiskFull(ctx, a.failure.Host)
 	}
 	return a, nil
+}
+
+// currentRevision is lowestRevision. Before the fault it asks again if no member answers, which only a busy machine can explain.
+func (j *Job) currentRevision(ctx context.Context) (revision int64) {
+	if j.site.Recorder.Marked(harness.Struck) {
+		return j.lowestRevision(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
+	defer cancel()
+	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { // judge reports a 0
+		revision = j.lowestRevision(ctx)
+		return revision > 0, ""
+	})
+	return revision
 }
 
 // lowestRevision returns the revision that every serving member has, or 0 if none serves.
