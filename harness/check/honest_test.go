@@ -285,6 +285,8 @@ func honestChecks() []harness.Check {
 			checks[i] = bounded
 		case check.OutageWithinLimit:
 			checks[i] = withApplications
+		case check.BumpCoversInterval:
+			checks[i] = check.BumpCoversInterval{Rate: 120}
 		case check.MembersAre:
 			checks[i] = check.MembersAre{Who: harness.Everyone, Or: harness.Hosts("m1", "m4")}
 		case check.ManifestsSound:

@@ -96,7 +96,7 @@ func TestAReleasedPassHasTestedTheRetention(t *testing.T) {
 
 func TestTheDryRunAllowsForTheBackupJob(t *testing.T) {
 	s := newAppWithJob(t)
-	s.call("test quota-exceeded --dry-run", exitHeld, "about 60 s")
-	s.must(os.Remove("cluster/cluster.yaml"))
 	s.call("test quota-exceeded --dry-run", exitHeld, "about 40 s")
+	s.must(os.Remove("cluster/cluster.yaml"))
+	s.call("test quota-exceeded --dry-run", exitHeld, "about 30 s")
 }

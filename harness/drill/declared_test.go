@@ -154,6 +154,7 @@ func afterStop(t *testing.T, s *sitetest.Site, change func(command string) harne
 	d.applications = []application{app}
 	g.Expect(app.start(t.Context())).To(Succeed())
 	app.lease = time.Minute
+	<-time.After(time.Millisecond) // on the test's own clock, the last check would otherwise have begun with the recovery
 
 	d.recorder.Mark(harness.Struck)
 	d.recorder.SetComplication(harness.ComplicationRecord{Name: harness.BackupDamaged})

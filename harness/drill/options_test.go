@@ -147,8 +147,8 @@ func TestOrderOfParts(t *testing.T) {
 		atBirth bool
 		want    string
 	}{
-		{false, "provision hosts, run the entrypoints, preload, boot the cluster, wait for the applications, reach a steady state, check the applications again, wait for the fault, inject the fault, detect, recover, let the recovery take effect, read the calls of etcd's tools, read the members' timing settings, settle, record the applications, read the applications' journals, record the revision gap, collect evidence, test the recovered cluster, reboot after a stop, read the settings again, stop background processes"},
-		{true, "provision hosts, inject the fault, install the cluster, recover, inspect the new cluster, preload, open to clients, let the recovery take effect, read the calls of etcd's tools, read the members' timing settings, settle, record the applications, read the applications' journals, record the revision gap, collect evidence, test the recovered cluster, reboot after a stop, read the settings again, stop background processes"},
+		{false, "provision hosts, run the entrypoints, preload, boot the cluster, wait for the applications, reach a steady state, check the applications again, wait for the previous drill, wait for the fault, inject the fault, detect, recover, let the recovery take effect, read the calls of etcd's tools, read the members' timing settings, settle, record the applications, read the applications' journals, choose the applications' checks after a stop, record the revision gap, collect evidence, test the recovered cluster, reboot after a stop, read the settings again, stop background processes"},
+		{true, "provision hosts, inject the fault, install the cluster, recover, inspect the new cluster, preload, open to clients, let the recovery take effect, read the calls of etcd's tools, read the members' timing settings, settle, record the applications, read the applications' journals, choose the applications' checks after a stop, record the revision gap, collect evidence, test the recovered cluster, reboot after a stop, read the settings again, stop background processes"},
 	} {
 		s.AtBirth = c.atBirth
 		p, err := newPlan(s, Options{})
