@@ -59,3 +59,13 @@ func TestAnOlderBackupIsOmittedOnlyIfItCannotMatter(t *testing.T) {
 		}
 	}
 }
+
+func TestTheRevisionGapIsWrittenOnlyIfABackupMayBeRestored(t *testing.T) {
+	for name, want := range map[string]bool{"data-lost": true, "quorum-lost": true, "prefix-deleted": true, "member-lost": false} {
+		d := newDrill(planOnSystemd(t, name, Options{}))
+		d.applications = []application{&declaredApplication{}}
+		if got := d.needsRevisionGap(); got != want {
+			t.Errorf("%s: got %t, want %t", name, got, want)
+		}
+	}
+}

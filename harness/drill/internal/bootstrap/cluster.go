@@ -56,7 +56,10 @@ func (c *Cluster) Boot(ctx context.Context) error {
 	if err := c.recordDroppedKeys(ctx); err != nil {
 		return fmt.Errorf("look for the entrypoint's keys in the snapshot: %w", err)
 	}
-	return c.authenticate(ctx)
+	if err := c.authenticate(ctx); err != nil {
+		return err
+	}
+	return c.Site.Provider.FinishBirth(ctx) // last, because it starts the applications, which must meet etcd's authentication
 }
 
 // Start starts etcd on the hosts that the cluster is created on.
@@ -77,10 +80,7 @@ func (c *Cluster) awaitServing(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.awaitMembers(ctx, "the cluster serves its first request"); err != nil {
-		return err
-	}
-	return c.Site.Provider.FinishBirth(ctx)
+	return c.awaitMembers(ctx, "the cluster serves its first request")
 }
 
 // awaitMembers waits until every member serves requests. condition describes the wait in a timeout error.

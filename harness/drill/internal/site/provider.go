@@ -54,7 +54,7 @@ type Installer interface {
 	RunEntrypoints(ctx context.Context, start func(ctx context.Context, host string) error) (*FirstStart, error)
 	// StartFounders calls start for the hosts that found the cluster, in the order that their supervisor needs.
 	StartFounders(ctx context.Context, founders []string, start func(ctx context.Context, host string) error) error
-	// FinishBirth is called when the cluster first serves requests. Later starts of etcd omit the flags in Member.Birth.
+	// FinishBirth is called when the cluster serves requests, and has its users. Later starts of etcd omit the flags in Member.Birth.
 	FinishBirth(ctx context.Context) error
 	// BeforeStrike is called when the cluster is in a steady state.
 	BeforeStrike(ctx context.Context) error

@@ -154,13 +154,18 @@ func (j *Job) tryNow(ctx context.Context, current int64) (a attempt, err error) 
 }
 
 // currentRevision is lowestRevision. Before the fault it asks again if no member answers, which only a busy machine can explain.
-func (j *Job) currentRevision(ctx context.Context) (revision int64) {
+func (j *Job) currentRevision(ctx context.Context) int64 {
 	if j.site.Recorder.Marked(harness.Struck) {
 		return j.lowestRevision(ctx)
 	}
+	return j.awaitRevision(ctx)
+}
+
+// awaitRevision waits until a member serves requests, and returns lowestRevision.
+func (j *Job) awaitRevision(ctx context.Context) (revision int64) {
 	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
 	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { // judge reports a 0
+	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { // the result is 0 then
 		revision = j.lowestRevision(ctx)
 		return revision > 0, ""
 	})

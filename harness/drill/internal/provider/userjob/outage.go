@@ -120,9 +120,7 @@ func (j *Job) signalEtcd(ctx context.Context, members []harness.Host, signal sys
 // resumeEtcd resumes etcd, and waits until a member serves requests. If none does, the post-recovery tests report it.
 func (j *Job) resumeEtcd(ctx context.Context, members []harness.Host) {
 	j.signalEtcd(context.WithoutCancel(ctx), members, syscall.SIGCONT)
-	ctx, cancel := context.WithTimeout(ctx, j.site.Limit(pauseTimeout))
-	defer cancel()
-	_ = wait.Until(ctx, wait.Often, "a member serves requests", func(ctx context.Context) (bool, string) { return j.lowestRevision(ctx) > 0, "" })
+	j.awaitRevision(ctx)
 }
 
 // withRunningEtcd returns the hosts whose etcd is not known to be paused or down.
