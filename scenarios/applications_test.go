@@ -250,7 +250,7 @@ func expectNoStrike(report reports.Report) {
 func expectPatronisLogQuoted(report reports.Report) {
 	expectVerdict(report, harness.Inconclusive)
 	expectFinding(report, "applications-worked", harness.Inconclusive, "the last error of patroni on pg-")
-	expectFinding(report, "applications-worked", harness.Inconclusive, `is "patroni[`) // the error depends on whether it started before etcd required a login
+	expectFinding(report, "applications-worked", harness.Inconclusive, `is "patroni[`)
 	Expect(report.Strikes).To(BeEmpty())
 }
 

@@ -60,9 +60,12 @@ func TestAnOlderBackupIsOmittedOnlyIfItCannotMatter(t *testing.T) {
 	}
 }
 
-func TestTheRevisionGapIsWrittenOnlyIfABackupMayBeRestored(t *testing.T) {
+func TestTheRevisionGapIsWrittenOnlyIfARestoreMayPass(t *testing.T) {
 	for name, want := range map[string]bool{"data-lost": true, "quorum-lost": true, "prefix-deleted": true, "member-lost": false} {
 		d := newDrill(planOnSystemd(t, name, Options{}))
+		if name == "quorum-lost" { // as with --expect-loss survivor=m1
+			d.scenario.Promises = []harness.Check{check.CutAtSurvivor{Host: "m1"}}
+		}
 		d.applications = []application{&declaredApplication{}}
 		if got := d.needsRevisionGap(); got != want {
 			t.Errorf("%s: got %t, want %t", name, got, want)

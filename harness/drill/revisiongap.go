@@ -24,11 +24,13 @@ const (
 	unseenRevisions = 500
 )
 
-// needsRevisionGap reports whether a restore could move the revision backwards while an application depends on it. If the checks
-// accept no backup's data, such a restore fails without the gap. Sweeps are excluded, because the time to write the gap would count
-// against the backup policy. So are scenarios with a small storage quota.
+// needsRevisionGap reports whether a restore could move the revision backwards while an application depends on it. Sweeps are
+// excluded, because the time to write the gap would count against the backup policy. So are scenarios with a small storage
+// quota.
 func (d *drill) needsRevisionGap() bool {
-	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0 && mayRestoreBackup(d.scenario.Promises)
+	// While a quorum accepts writes, a restore loses some. That fails a drill that must keep them, also without the gap.
+	restoreMayPass := mayRestoreBackup(d.scenario.Promises) || hasCheck(d.scenario.Premises, check.QuorumWasLost{})
+	mayRestore := d.plan.kind.manual && d.site.Backups.Job.Every > 0 && restoreMayPass
 	hasRoom := d.scenario.Given.Room == 0
 	hasApplications := len(d.applications) > 0
 	isSweep := d.opts.RestoreOnly || d.runsCheck(check.LossWithinPolicy{})
