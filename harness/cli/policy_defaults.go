@@ -135,7 +135,7 @@ func (a *app) completePolicy(ctx context.Context, o *policyOptions, p *policy.Pl
 	if math.IsNaN(p.Sweep.TimeScale) {
 		p.Sweep.TimeScale = 1
 		if scalesItself {
-			p.Sweep.TimeScale = p.SuitableTimeScale()
+			p.Sweep.TimeScale = p.SuitableTimeScale(len(cluster.Applications) > 0)
 		}
 	}
 	return nil

@@ -46,6 +46,13 @@ func TestPolicyTakesMembersAndIntervalFromTheCluster(t *testing.T) {
 	p.call(ofCronJob+" --kubernetes", exitHeld, "the backup job cronjob/", "members 1")
 }
 
+func TestApplicationsLengthenTheIntervalOfTheDrills(t *testing.T) {
+	p := newPlanApp(t)
+	writeWeeklyCluster(t, "cron: /etc/cron.d/backup")
+	writeInput(t, "weekly/cluster.yaml", fileText(t, "weekly/cluster.yaml")+"\napplications: {shop: {prefix: /shop/, host: m1, check: hostname}}\n")
+	p.call(weeklySweep+"--dry-run", exitHeld, "interval 168h", "40 s in the drills")
+}
+
 func TestIntervalThatContradictsTheJobCannotPass(t *testing.T) {
 	p := newPlanApp(t)
 	writeWeeklyCluster(t, "cron: /etc/cron.d/backup")

@@ -52,19 +52,18 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 	return f
 }
 
-const (
-	// longInterval is the longest interval that a drill may have without a warning.
-	longInterval = time.Minute
-	// suggestedInterval is the interval that a warning proposes.
-	suggestedInterval = 6 * time.Second
-)
+// suggestedInterval is the interval that a warning proposes.
+const suggestedInterval = 6 * time.Second
 
 // suitableInterval returns an interval that leaves a drill in system containers enough time to take and inspect each backup on two cores.
-func (s Sweep) suitableInterval() time.Duration {
+// Applications and Kubernetes nodes compete with that work for the cores.
+func (s Sweep) suitableInterval(hasApplications bool) time.Duration {
 	const bytesPerSecond = 8 << 20
 	interval := 12 * time.Second
 	if s.Runbook.Kubernetes {
 		interval = time.Minute
+	} else if hasApplications {
+		interval = 40 * time.Second
 	}
 
 	var largest Size
@@ -76,9 +75,9 @@ func (s Sweep) suitableInterval() time.Duration {
 
 // SuitableTimeScale returns a time scale that shortens the drills as far as the size of their backups allows. It prefers an
 // interval of whole seconds.
-func (p Plan) SuitableTimeScale() float64 {
+func (p Plan) SuitableTimeScale(hasApplications bool) float64 {
 	interval := time.Duration(p.Policy.Interval)
-	least := p.Sweep.suitableInterval()
+	least := p.Sweep.suitableInterval(hasApplications)
 	for every := least; every < 2*least && every <= interval; every += time.Second {
 		if interval%every == 0 {
 			return float64(interval / every)
@@ -97,7 +96,8 @@ func (p Plan) Warnings() Problems {
 	if p.Sweep.Runs < MinRuns {
 		all.say("sweep.repeat", "the value is %d, but a verdict requires %d runs of each configuration: the result will be inconclusive", p.Sweep.Runs, MinRuns)
 	}
-	if every := p.Sweep.Scaled(p.Policy.Interval); every > max(longInterval, 2*p.Sweep.suitableInterval()) {
+	longestAutomatic := 2 * p.Sweep.suitableInterval(true)
+	if every := p.Sweep.Scaled(p.Policy.Interval); every > longestAutomatic {
 		all.say("sweep.time-scale",
 			"the value is %g, so each drill waits %s to %s for its backups; %.0f shortens the interval to %s, if your backups finish within that time",
 			p.Sweep.TimeScale, Duration(every.Round(time.Second)).Words(), Duration((2 * every).Round(time.Second)).Words(),
