@@ -51,6 +51,7 @@ func TestApplicationsLengthenTheIntervalOfTheDrills(t *testing.T) {
 	writeWeeklyCluster(t, "cron: /etc/cron.d/backup")
 	writeInput(t, "weekly/cluster.yaml", fileText(t, "weekly/cluster.yaml")+"\napplications: {shop: {prefix: /shop/, host: m1, check: hostname}}\n")
 	p.call(weeklySweep+"--dry-run", exitHeld, "interval 168h", "40 s in the drills")
+	p.call(weeklySweep+"--dry-run --interval 1h", exitHeld, "90 shortens the interval to 40 s")
 }
 
 func TestIntervalThatContradictsTheJobCannotPass(t *testing.T) {

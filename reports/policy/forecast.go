@@ -2,7 +2,6 @@ package policy
 
 import (
 	"cmp"
-	"math"
 	"time"
 )
 
@@ -52,9 +51,6 @@ func (p Plan) Forecast(untried []Untried) Forecast {
 	return f
 }
 
-// suggestedInterval is the interval that a warning proposes.
-const suggestedInterval = 6 * time.Second
-
 // suitableInterval returns an interval that leaves a drill in system containers enough time to take and inspect each backup on two cores.
 // Applications and Kubernetes nodes compete with that work for the cores.
 func (s Sweep) suitableInterval(hasApplications bool) time.Duration {
@@ -96,12 +92,13 @@ func (p Plan) Warnings() Problems {
 	if p.Sweep.Runs < MinRuns {
 		all.say("sweep.repeat", "the value is %d, but a verdict requires %d runs of each configuration: the result will be inconclusive", p.Sweep.Runs, MinRuns)
 	}
-	longestAutomatic := 2 * p.Sweep.suitableInterval(true)
-	if every := p.Sweep.Scaled(p.Policy.Interval); every > longestAutomatic {
+	const mayHaveApplications = true // a policy does not say, and the longer interval suits every cluster
+	if every := p.Sweep.Scaled(p.Policy.Interval); every > 2*p.Sweep.suitableInterval(mayHaveApplications) {
+		faster := Sweep{TimeScale: p.SuitableTimeScale(mayHaveApplications)}
 		all.say("sweep.time-scale",
 			"the value is %g, so each drill waits %s to %s for its backups; %.0f shortens the interval to %s, if your backups finish within that time",
 			p.Sweep.TimeScale, Duration(every.Round(time.Second)).Words(), Duration((2 * every).Round(time.Second)).Words(),
-			math.Ceil(float64(p.Policy.Interval)/float64(suggestedInterval)), Duration(suggestedInterval).Words())
+			faster.TimeScale, Duration(faster.Scaled(p.Policy.Interval).Round(time.Second)).Words())
 	}
 	return all
 }
