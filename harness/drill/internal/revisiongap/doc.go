@@ -14,7 +14,7 @@
 //   - If the application works in the end, but was down when the drill's traffic passed the old revision: inconclusive
 //
 // `firedrill policy` does not advance the revision. Neither does a scenario without backups, `etcd-space-quota`, or a drill that
-// keeps its quorum and must lose no writes.
+// keeps its quorum and accepts no restore.
 //
 // With --kubernetes, the drill does not detect that its traffic has caught up, so a runbook that waits more than 150 s after the
 // restore can hide the problem. The hazard `revisions-unique` still reports it.
