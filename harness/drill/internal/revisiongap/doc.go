@@ -4,9 +4,9 @@
 // seconds, and an application that waits for that revision would recover. With last night's backup it waits for hours. So a
 // drill advances the revision after its last backup, and watches whether the restored cluster catches up.
 //
-// The drill writes to the key /firedrill-revision-gap. It adds as many revisions as its traffic writes in 150 s: 27,000 by
-// default, and at most 40,000. That takes several seconds, which add to the backup's age and the reported loss. After a restore
-// that lowered the revision, applications-work has these results:
+// The drill writes to the key /firedrill-revision-gap. It adds as many revisions as its traffic writes in 150 s: 15,000 at 40
+// writes per second, and at most 40,000. That takes several seconds, which add to the backup's age and the reported loss.
+// After a restore that lowered the revision, applications-work has these results:
 //
 //   - If the application works while the revision is still behind, and keeps working: held
 //   - If the application stays down: violated. The drill then advances the revision. If that repairs the application, the cause
