@@ -34,7 +34,7 @@ func TestPolicyTakesMembersAndIntervalFromTheCluster(t *testing.T) {
 	}
 	p := newPlanApp(t)
 	writeWeeklyCluster(t, "cron: /etc/cron.d/backup")
-	p.call(weeklySweep+"--dry-run --interval 1h", exitHeld, "members 1", "warning: the interval is 1 h, but")
+	p.call(weeklySweep+"--dry-run --interval 1h", exitHeld, "members 1", "warning: the interval is 1 h, but", "90 shortens the interval to 40 s")
 	p.call(weeklySweep+"--dry-run", exitHeld, "interval 168h", "12 s in the drills")
 
 	writeWeeklyCluster(t, "script: /usr/local/sbin/backup")
@@ -51,7 +51,6 @@ func TestApplicationsLengthenTheIntervalOfTheDrills(t *testing.T) {
 	writeWeeklyCluster(t, "cron: /etc/cron.d/backup")
 	writeInput(t, "weekly/cluster.yaml", fileText(t, "weekly/cluster.yaml")+"\napplications: {shop: {prefix: /shop/, host: m1, check: hostname}}\n")
 	p.call(weeklySweep+"--dry-run", exitHeld, "interval 168h", "40 s in the drills")
-	p.call(weeklySweep+"--dry-run --interval 1h", exitHeld, "90 shortens the interval to 40 s")
 }
 
 func TestIntervalThatContradictsTheJobCannotPass(t *testing.T) {
