@@ -40,11 +40,11 @@ func controlCases() (cases []drillCase) {
 	return cases
 }
 
-// aloneIfTimed runs a drill alone if it must exceed an outage limit. The load of other drills can explain the whole outage,
-// and the check is then inconclusive.
+// aloneIfTimed runs a drill alone if it must exceed an outage limit, or fail in a step that waits. The load of other drills can
+// explain the outage or the timeout, and the check is then inconclusive.
 func aloneIfTimed(group []scenarios.Control) []any {
 	for _, c := range group {
-		if c.Catches == "outage-within-limit" {
+		if c.Catches == "outage-within-limit" || strings.HasPrefix(c.Says, "(wait until ") {
 			return []any{declares(needs.Alone)}
 		}
 	}
