@@ -136,7 +136,7 @@ connect() {
 }
 
 # read_ssh_settings HOST reports whether you share connections yourself. If your settings allow AES-GCM, it prefers that, because
-# the default cipher needs several times as much processor time for a snapshot.
+# the default cipher needs more processor time for a snapshot.
 read_ssh_settings() {
     local flags settings cipher=aes256-gcm@openssh.com pattern=$'\nciphers ([^\n]+)'
     read_fact ssh_options "$1"
