@@ -81,6 +81,7 @@ func (h sharedHosts) run(t *testing.T, path string, o runbook.Options) harness.E
 		t.Fatal(err)
 	}
 	recorder := h.site.Recorder
+	loaded.LearnSecrets(&recorder.Passwords) // a drill does that before it starts
 	steps := []harness.Step{{Name: "run the runbook", Do: harness.Executable{Path: path}}}
 	hooks := workstation.Hooks(loaded, &recoverer.Procedure{Site: h.site, Recorder: recorder, Steps: steps, Within: 3 * time.Minute}, h.cluster)
 	if err := hooks.AwaitStrike(t.Context(), func(context.Context) error { return nil }); err != nil {
