@@ -12,6 +12,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/diskspace"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/optional"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/watchdog"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/port"
@@ -69,7 +70,7 @@ func (r *rehearsal) exitFilter() *withhold.Filter {
 	}
 
 	filter := withhold.New()
-	filter.Learn(r.o.EtcdArgs...)
+	filter.Learn(new(password.Masker).Args(r.o.EtcdArgs)...)
 	filter.Learn(r.plan.hosts...)
 	return filter
 }

@@ -50,6 +50,15 @@ func TestShowOutputShowsTheLastMessageOfEtcd(t *testing.T) {
 	}
 }
 
+func TestLastMessageOfEtcdHasNoPasswordOfItsFlags(t *testing.T) {
+	r := &rehearsal{o: Options{EtcdArgs: []string{"--discovery-user=tenant", "--discovery-password=hunter22"}}}
+	m := &member{output: r.exitFilter()}
+	got := m.redacted(harness.EtcdExit{Words: "failed: tenant hunter22"}).Words
+	if strings.Contains(got, "hunter22") || !strings.Contains(got, "tenant") {
+		t.Errorf("got %q, want the words of the flags without their password", got)
+	}
+}
+
 // exited is a host whose etcd has exited.
 type exited struct {
 	harness.Host

@@ -6,23 +6,29 @@ import (
 	"os"
 	"os/exec"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// maxScript is how many bytes of the --verify program are read. Words that occur in the program's text are not redacted from
-// its output.
+// maxScript is how many bytes of the --verify program are read. The words of its text, except its passwords, are not redacted
+// from its output.
 const maxScript = 1 << 20
 
-// quoteLastLine returns the last line that the user's program has printed, without the words that may be the snapshot's data.
+// quoteLastLine returns the last line that the user's program has printed, without the words that may be a password or the
+// snapshot's data.
 func (r *rehearsal) quoteLastLine(printed string) string {
 	line := words.LastLine(printed)
 	if r.o.ShowOutput {
 		return escaped(line)
 	}
 
+	script := scriptText(r.o.Verify)
+	var passwords password.Masker
+	passwords.Learn(script)
 	filter := withhold.New()
-	filter.Learn(scriptText(r.o.Verify))
+	filter.Learn(passwords.Source(r.o.Verify, script))
+
 	filtered := filter.Text(line)
 	if filtered == line {
 		return escaped(line)

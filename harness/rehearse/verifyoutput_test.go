@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -27,6 +28,26 @@ func TestLastLineOfVerifyHasNoDataUnlessTheUserAsks(t *testing.T) {
 		r := &rehearsal{o: Options{Verify: program, ShowOutput: c.show}}
 		if got := r.quoteLastLine(c.printed); !regexp.MustCompile(c.want).MatchString(got) {
 			t.Errorf("got %q for %q with ShowOutput %t, want a match of %s", got, c.printed, c.show, c.want)
+		}
+	}
+}
+
+// A script's own words are shown, so its passwords must not count among them.
+func TestLastLineOfVerifyHasNoPasswordOfTheScript(t *testing.T) {
+	const secret = "hunter22"
+	for script, printed := range map[string]string{
+		"etcdctl --user root:" + secret + " get /tenant":            "+ etcdctl --user root:" + secret + " get /tenant",
+		"PGPASSWORD=" + secret + " psql -c 'table tenant'":          "+ PGPASSWORD=" + secret + " psql -c 'table tenant'",
+		"psql postgres://app:" + secret + "@db/tenant":              "failed: postgres://app:" + secret + "@db/tenant",
+		"pw=" + secret + "\netcdctl --password \"$pw\" get /tenant": "no tenant for " + secret,
+	} {
+		program := filepath.Join(t.TempDir(), "verify.sh")
+		if err := os.WriteFile(program, []byte("#!/bin/sh -ex\n"+script+"\n"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		r := &rehearsal{o: Options{Verify: program}}
+		if got := r.quoteLastLine(printed); strings.Contains(got, secret) || !strings.Contains(got, "tenant") {
+			t.Errorf("got %q for the script %q, want its words without its password", got, script)
 		}
 	}
 }
