@@ -55,6 +55,9 @@ func RaisedQuota(flags []string, bytes int64) string {
 	return fmt.Sprintf("%s=%d", quotaFlag, 2*bytes)
 }
 
+// notInFlag are the characters that a user's flag must not have.
+const notInFlag = " \n\t'"
+
 // UserFlags is ClusterSpec.UserFlags for a cluster without TLS.
 func UserFlags(args []string) ([]string, error) { return ClusterSpec{}.UserFlags(args) }
 
@@ -64,9 +67,9 @@ func (c ClusterSpec) UserFlags(args []string) ([]string, error) {
 	var flags []string
 	for _, arg := range args {
 		flag := strings.TrimLeft(arg, "-")
-		name, _, _ := strings.Cut(flag, "=")
-		if name == "" || strings.ContainsAny(arg, " \n\t'") {
-			return nil, fmt.Errorf("etcd flag %q: pass it as --name=value", arg)
+		name := flag[:strings.IndexAny(flag+"=", "="+notInFlag)]
+		if name == "" || strings.ContainsAny(arg, notInFlag) { // the value may be a password, so the error has only the name
+			return nil, fmt.Errorf("etcd flag %q: pass it as --name=value, without spaces or single quotes", "--"+name)
 		}
 		for _, r := range refusedFlags {
 			if slices.Contains(r.names, name) && (!r.plain || c.TLS == TLSFiles{}) {

@@ -27,6 +27,15 @@ func TestElectionTimeoutOf(t *testing.T) {
 	}
 }
 
+func TestAMalformedFlagIsRefusedWithoutItsValue(t *testing.T) {
+	for _, flag := range []string{"--discovery-password hunter22", "--discovery-password=hunter22 x", "--discovery-password='hunter22'"} {
+		_, err := harness.UserFlags([]string{flag})
+		if err == nil || !strings.Contains(err.Error(), "--discovery-password") || strings.Contains(err.Error(), "hunter22") {
+			t.Errorf("got %v for %s, want an error with the name and without the value", err, flag)
+		}
+	}
+}
+
 func TestUserFlags(t *testing.T) {
 	plain, secure := harness.ClusterSpec{}, harness.ClusterSpec{TLS: harness.TLSFiles{CA: "/ca.crt"}}
 	for _, c := range []struct {

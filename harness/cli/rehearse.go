@@ -183,7 +183,7 @@ func (a *app) rehearseCommand(o *rehearseOptions) *cobra.Command {
 	o.addFiles(f)
 	f.BoolVar(&o.options.NoKeys, "no-keys", false, "name no Kubernetes resource in the checks and the notes")
 	f.BoolVar(&o.options.ShowOutput, "show-output", false, "report etcd's full exit reason and the full last line of a failed --verify, "+
-		"even though they may contain the snapshot's data")
+		"even though they may contain a password or the snapshot's data")
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
 	a.quietFlag(c)

@@ -27,7 +27,7 @@ func (r *rehearsal) quoteLastLine(printed string) string {
 	var passwords password.Masker
 	passwords.Learn(script)
 	filter := withhold.New()
-	filter.Learn(passwords.Source(r.o.Verify, script))
+	filter.Learn(password.WithoutSuspects(passwords.Source(r.o.Verify, script)))
 
 	filtered := filter.Text(line)
 	if filtered == line {

@@ -37,6 +37,7 @@ func TestLastLineOfVerifyHasNoPasswordOfTheScript(t *testing.T) {
 	const secret = "hunter22"
 	for script, printed := range map[string]string{
 		"etcdctl --user root:" + secret + " get /tenant":            "+ etcdctl --user root:" + secret + " get /tenant",
+		"./check tenant " + secret:                                  "+ ./check tenant " + secret,
 		"PGPASSWORD=" + secret + " psql -c 'table tenant'":          "+ PGPASSWORD=" + secret + " psql -c 'table tenant'",
 		"psql postgres://app:" + secret + "@db/tenant":              "failed: postgres://app:" + secret + "@db/tenant",
 		"pw=" + secret + "\netcdctl --password \"$pw\" get /tenant": "no tenant for " + secret,

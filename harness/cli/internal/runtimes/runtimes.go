@@ -63,6 +63,9 @@ func (o Options) Validate(etcdArgs []string) error {
 func checkEtcdArgs(args []string) error {
 	known := embedded.ServerFlags()
 	for _, arg := range args {
+		if strings.ContainsAny(arg, " \n\t") { // harness.UserFlags refuses it, and does not quote its value
+			continue
+		}
 		arg = "--" + strings.TrimLeft(arg, "-")
 		name, _, _ := strings.Cut(arg, "=")
 		if known.Lookup(name[2:]) == nil {
