@@ -63,7 +63,7 @@ func (o Options) Validate(etcdArgs []string) error {
 func checkEtcdArgs(args []string) error {
 	known := embedded.ServerFlags()
 	for _, arg := range args {
-		if strings.ContainsAny(arg, " \n\t") { // harness.UserFlags refuses it, and does not quote its value
+		if _, err := harness.UserFlags([]string{arg}); err != nil { // the drill decides on it, and does not quote its value
 			continue
 		}
 		arg = "--" + strings.TrimLeft(arg, "-")
