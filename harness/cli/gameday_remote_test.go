@@ -86,7 +86,7 @@ until firedrill gameday --check; do sleep 1; done; echo all are met`, "all are m
 	// The wall outlives the drill, until the facilitator closes it.
 	day.firedrill.sees("The dashboard stays open")
 	wall.Do(chromedp.Navigate(ana.wallURL))
-	wall.Reads(".outcome", "The recovery passed")
+	wall.Reads(".outcome", "The recovery met every goal")
 	wall.Reads(".debrief", "What broke")
 	wall.Shoot("remote-wall-debrief")
 	wall.Do(chromedp.Navigate(ana.wallURL + "/wall/report"))
