@@ -62,8 +62,9 @@ func (o Options) Validate(etcdArgs []string) error {
 // checkEtcdArgs returns an error for a flag with which the etcd in firedrill would not start.
 func checkEtcdArgs(args []string) error {
 	known := embedded.ServerFlags()
+	withTLS := harness.ClusterSpec{TLS: harness.TLSFiles{CA: "ca.crt"}} // accepts every flag that any cluster accepts
 	for _, arg := range args {
-		if _, err := harness.UserFlags([]string{arg}); err != nil { // the drill decides on it, and does not quote its value
+		if _, err := withTLS.UserFlags([]string{arg}); err != nil { // the drill refuses it too, and does not quote its value
 			continue
 		}
 		arg = "--" + strings.TrimLeft(arg, "-")
