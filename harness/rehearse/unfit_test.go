@@ -6,6 +6,7 @@ import (
 	"crypto/cipher"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -151,8 +152,10 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 	config := "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: key1, secret: " + secret + "}]}}]}]\n"
 	value := "k8s:enc:aescbc:v1:%s:" + string(aescbc(t, strings.Repeat("k", 32), "k8s\x00a secret"))
 	program := filepath.Join(dir, "verify.sh")
-	if err := errors.Join(os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(config), 0o600),
-		os.WriteFile(program, []byte("#!/bin/sh\necho \"$ETCDCTL_ENDPOINTS\" >"+dir+"/endpoints; echo no pods in $(echo uhagre2 | tr a-z n-za-m); exit $(cat "+dir+"/exit)\n"), 0o700)); err != nil {
+	// The last line has a word that is not in the script, as a snapshot's data would be, and a password that is.
+	script := "#!/bin/sh\nPGPASSWORD=swordfish77\necho \"$ETCDCTL_ENDPOINTS\" >" + dir + "/endpoints\n" +
+		"echo no pods in $(echo uhagre2 | tr a-z n-za-m) for $PGPASSWORD\nexit $(cat " + dir + "/exit)\n"
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, "config.yaml"), []byte(config), 0o600), os.WriteFile(program, []byte(script), 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	for key, want := range map[string]harness.Verdict{"key1": held, "key2": violated} {
@@ -179,6 +182,9 @@ func TestEncryptionConfigAndVerifyProgramAreJudged(t *testing.T) {
 		}
 		if want == violated && !strings.Contains(verdicts(r)["verified-by-program"].Detail, "exit status 3; its last line: no pods in [withheld-") {
 			t.Errorf("got %+v, want exit status 3 and a redacted last line", verdicts(r)["verified-by-program"])
+		}
+		if result, err := json.Marshal(r); err != nil || bytes.Contains(result, []byte("swordfish77")) {
+			t.Errorf("got %s (error: %v), want a result without the script's password", result, err)
 		}
 		if at, err := os.ReadFile(filepath.Join(dir, "endpoints")); err != nil || !strings.HasPrefix(string(at), "127.0.0.1:") {
 			t.Errorf("got the endpoints %q (error: %v), want a loopback port", at, err)
