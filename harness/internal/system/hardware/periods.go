@@ -112,13 +112,14 @@ func (w *Watch) addPeriod(p harness.BusyPeriod) {
 	w.record.BusyPeriods = append(w.record.BusyPeriods, p)
 }
 
-// SoFar returns the measurements until now.
+// SoFar returns a copy of the measurements until now.
 func (w *Watch) SoFar(dir string) harness.MachineRecord {
 	unfit := w.unfit(dir)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	record := w.record
 	record.Unfit = unfit
+	record.Stalls = slices.Clone(record.Stalls)
 	record.BusyPeriods = slices.Clone(record.BusyPeriods)
 	return record
 }

@@ -24,6 +24,18 @@ func TestOnlyALongStallIsABusyPeriod(t *testing.T) {
 	}
 }
 
+// A drill evaluates the measurements so far while the watch continues.
+func TestALaterStallLeavesEarlierMeasurementsAlone(t *testing.T) {
+	w := Watch{now: func() time.Duration { return 0 }}
+	first := harness.Stall{At: time.Second, Late: 20 * time.Millisecond}
+	w.note(first)
+	earlier := w.SoFar(t.TempDir())
+	w.note(harness.Stall{At: first.At, Late: 2 * first.Late})
+	if want := []harness.Stall{first}; !slices.Equal(earlier.Stalls, want) {
+		t.Errorf("got %+v, want %+v", earlier.Stalls, want)
+	}
+}
+
 func TestACrowdedSecondHasItsSlowdown(t *testing.T) {
 	w := Begin(t.TempDir(), func() time.Duration { return 0 }, func(err error) { t.Error(err) })
 	defer w.Finish(t.TempDir())

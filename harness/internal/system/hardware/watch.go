@@ -135,6 +135,5 @@ func (w *Watch) unfit(dir string) string {
 func (w *Watch) Finish(dir string) harness.MachineRecord {
 	close(w.stop)
 	<-w.done
-	w.record.Unfit = w.unfit(dir)
-	return w.record
+	return w.SoFar(dir)
 }
