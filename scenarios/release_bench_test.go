@@ -130,15 +130,15 @@ func buildRelease(b *testing.B, commit string) string {
 }
 
 // buildCommand builds firedrill from a tree, as `make build` does.
-func buildCommand(b *testing.B, tree string) string {
-	program := filepath.Join(b.TempDir(), "firedrill")
-	mustSucceed(b, exec.Command("env", "CGO_ENABLED=0", "go", "build", "-C", tree, "-trimpath", "-o", program, "./cmd/firedrill"))
+func buildCommand(t testing.TB, tree string) string {
+	program := filepath.Join(t.TempDir(), "firedrill")
+	mustSucceed(t, exec.Command("env", "CGO_ENABLED=0", "go", "build", "-C", tree, "-trimpath", "-o", program, "./cmd/firedrill"))
 	return program
 }
 
-func mustSucceed(b *testing.B, cmd *exec.Cmd) {
-	b.Helper()
+func mustSucceed(t testing.TB, cmd *exec.Cmd) {
+	t.Helper()
 	if out, err := cmd.CombinedOutput(); err != nil {
-		b.Fatalf("%s: %v\n%s", cmd, err, out)
+		t.Fatalf("%s: %v\n%s", cmd, err, out)
 	}
 }

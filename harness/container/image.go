@@ -44,7 +44,8 @@ var (
 )
 
 // ownExecutable refers to the running binary, even if its file has since been replaced.
-const ownExecutable = "/proc/self/exe"
+// TestLivePlanHasNoDataRace sets it when it links the program.
+var ownExecutable = "/proc/self/exe"
 
 // describeOwnImage returns the image of our binary. It reads the whole binary once.
 var describeOwnImage = sync.OnceValues(func() (imagearchive.Image, error) {
