@@ -26,7 +26,7 @@ func TestLiveDrillHasNoDataRace(t *testing.T) {
 	g.Expect(string(output)).NotTo(ContainSubstring("DATA RACE"))
 }
 
-// Only the drills of a plan record a runbook in system containers, and overlap.
+// This covers what a single drill on processes lacks: system containers, the recording of a runbook, and a batch.
 func TestLivePlanHasNoDataRace(t *testing.T) {
 	needs.Declare(t, needs.Docker, needs.Alone, needs.Slow)
 	g := NewWithT(t)
