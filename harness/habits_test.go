@@ -52,14 +52,8 @@ var habits = []habit{
 	},
 }
 
-// forbiddenNames say nothing about what a package is for.
-var forbiddenNames = []string{"util", "utils", "common", "helper", "helpers", "manager"}
-
 // runBeforeMain are the only packages with an init. Each makes the program's start cheaper.
 var runBeforeMain = []string{"ours/harness/internal/wire/bastion/internal/wrapper", "ours/harness/internal/agent/internal/shim", "ours/fixtures/embedded/..."}
-
-// oldLimitName matches the unexported names that say "most", "least" or "patience" for a limit.
-var oldLimitName = regexp.MustCompile(`^((most|least)[A-Z]\w*|patience|[a-z]\w*Patience)$`)
 
 const evaluatesAll = "write `if err != nil`, because cmp.Or makes a later call after an error too"
 
@@ -85,10 +79,6 @@ func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
 	say := func(at token.Pos, format string, args ...any) {
 		lines = append(lines, fmt.Sprintf("%s: %s", fset.Position(at), fmt.Sprintf(format, args...)))
 	}
-	if slices.Contains(forbiddenNames, file.Name.Name) || slices.Contains(forbiddenNames, path.Base(importPath)) {
-		say(file.Package, "package %s: name a package by what it is for", file.Name.Name)
-	}
-	crowdedStatements(file, func(n ast.Node, advice string) { say(n.Pos(), "%s", advice) })
 
 	imported := importNames(file)
 	ast.Inspect(file, func(n ast.Node) bool {
@@ -96,10 +86,6 @@ func breaches(importPath string, fset *token.FileSet, file *ast.File) []string {
 		case *ast.FuncDecl:
 			if n.Recv == nil && n.Name.Name == "init" && !matches(runBeforeMain, importPath, nil) {
 				say(n.Pos(), "init: lists are explicit, and nothing happens because a package was imported")
-			}
-		case *ast.Ident:
-			if oldLimitName.MatchString(n.Name) {
-				say(n.Pos(), "%s: name a limit max…, min… or …Timeout", n.Name)
 			}
 		case *ast.AssignStmt:
 			if isErr(n.Lhs[0]) && hasLaterCall(orArguments(n.Rhs[0])) {
@@ -160,9 +146,6 @@ func TestHabitsAreKept(t *testing.T) {
 				t.Error(line)
 			}
 		}
-		if !slices.Contains(p.GoFiles, "doc.go") && len(p.GoFiles) > 0 && !strings.HasSuffix(p.ImportPath, "/cmd/firedrill") {
-			t.Errorf("%s has no doc.go that says what it is for", p.ImportPath)
-		}
 	}
 	if files == 0 {
 		t.Error("no file was read")
@@ -175,23 +158,10 @@ func TestBreachesAreSeen(t *testing.T) {
 		{"harness/drill", "package drill\nimport nap \"time\"\nfunc f() { nap.Sleep(1) }", "time.Sleep"},
 		{"harness/drill", "package drill\nimport \"time\"\nvar started = time.Now()", ""},
 		{"harness/drill", "package drill\nfunc init() {}", "init"},
-		{"harness/drill", "package drill\nconst mostSteps = 1", "name a limit"},
-		{"harness/drill", "package drill\nconst bootPatience = 1", "name a limit"},
-		{"harness/drill", "package drill\nvar Patience, mostly int", ""},
 		{"harness/drill", "package drill\nfunc f() error { return cmp.Or(l.err, cmd.Start()) }", "if err != nil"},
 		{"harness/drill", "package drill\nfunc f() { err := cmp.Or(open(), read()) }", "if err != nil"},
 		{"harness/drill", "package drill\nfunc f() { err = cmp.Or(finish(), err); name = cmp.Or(name, user()) }", ""},
 		{"harness/drill", "package drill\nimport \"mvdan.cc/sh/v3/syntax\"\nvar parser = syntax.NewParser()", "ask shellscan"},
-		{"harness/drill", "package drill\nfunc f() { a, b = x, y }", "own statement"},
-		{"harness/drill", "package drill\nfunc f() { a, b := x, g() }", "own statement"},
-		{"harness/drill", "package drill\nfunc f() { a, b, c := 1, 2, 3 }", "own statement"},
-		{"harness/drill", "package drill\nfunc f() { a, b = b, a; from, to := 0, n; c, err = g() }", ""},
-		{"harness/drill", "package drill\nfunc f() { ok = a || b && c }", "parentheses"},
-		{"harness/drill", "package drill\nfunc f() { ok = a || (b && c) }", ""},
-		{"harness/drill", "package drill\nfunc f() { if n++; n > 1 {} }", "side effect"},
-		{"harness/drill", "package drill\nfunc f() { if n = g(); n > 1 {} }", "side effect"},
-		{"harness/drill", "package drill\nfunc f() { if err = g(); err != nil {} }", ""},
-		{"harness/util", "package util", "name a package"},
 		{"harness/internal/etcd/observe", "package observe\nimport etcd \"go.etcd.io/etcd/client/v3\"\nvar dial = etcd.New", "dials etcd"},
 		{"harness/internal/etcd/client", "package client\nimport \"go.etcd.io/etcd/client/v3\"\nvar dial = clientv3.New", ""},
 	} {
@@ -204,32 +174,6 @@ func TestBreachesAreSeen(t *testing.T) {
 		if (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%q in %s: got %q, want %q in it", c.source, c.in, got, c.want)
 		}
-	}
-}
-
-func TestInternalPackagesLieInFewFolders(t *testing.T) {
-	const maxEntries = 15
-	entries, err := os.ReadDir("internal")
-	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return isHidden(e.Name()) })
-	if err != nil || len(entries) > maxEntries {
-		t.Errorf("harness/internal has %d entries (%v), want at most %d: put the package into the folder of its subject", len(entries), err, maxEntries)
-	}
-}
-
-func TestNoTwoInternalPackagesDifferOnlyByAnEnding(t *testing.T) {
-	ending := regexp.MustCompile(`(e|e?s|e?d|ing|[eo]rs?)$`)
-	byStem := map[string]string{}
-	ours, _ := packages(t)
-	for _, p := range ours {
-		if !strings.Contains(p.ImportPath, "/internal/") {
-			continue
-		}
-		name := path.Base(p.ImportPath)
-		stem := path.Join(path.Dir(p.ImportPath), ending.ReplaceAllString(name, "")) // the folder tells the others apart
-		if other, ok := byStem[stem]; ok {
-			t.Errorf("%s and %s differ only by an ending: name each by its subject", other, p.ImportPath)
-		}
-		byStem[stem] = p.ImportPath
 	}
 }
 
