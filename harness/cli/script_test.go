@@ -25,6 +25,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/required"
 	"github.com/etcd-firedrill/firedrill/fixtures/s3gateway"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/sidebyside"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/onenode"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -55,7 +56,7 @@ func TestMain(m *testing.M) {
 	if filepath.Base(os.Args[0]) != "firedrill" { // as the command, it gets the variables of a test
 		forgetDefaults()
 	}
-	testscript.Main(m, map[string]func(){
+	testscript.Main(sidebyside.Tests{M: m}, map[string]func(){
 		"firedrill":        func() { os.Exit(Main(os.Args[1:], manualFiles)) },
 		accessProbeCommand: accessProbeMain,
 	})

@@ -14,12 +14,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/fixtures/localetcd"
 	"github.com/etcd-firedrill/firedrill/fixtures/pki"
 	"github.com/etcd-firedrill/firedrill/fixtures/testdata/needs"
+	"github.com/etcd-firedrill/firedrill/fixtures/testdata/sidebyside"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestMain(m *testing.M) {
 	localetcd.Main()
-	os.Exit(m.Run())
+	os.Exit(sidebyside.Tests{M: m}.Run())
 }
 
 const (

@@ -3,8 +3,6 @@
 package clusterimport
 
 import (
-	"os"
-	"path/filepath"
 	"testing"
 
 	. "github.com/onsi/gomega"
@@ -41,14 +39,11 @@ func TestImportRecordsWhySudoFails(t *testing.T) {
 	for want, files := range map[layout.Sudo]string{
 		layout.SudoPassword: "-- a/says/sudo --\nsudo: a password is required",
 		layout.SudoDenied:   "-- a/says/sudo --\nsudo: sorry, you must have a tty to run sudo",
-		layout.SudoMissing:  "",
+		layout.SudoMissing:  "-- a/says/no-sudo --",
 		"":                  "-- a/says/id --\nroot\n-- a/says/sudo --\nroot is not in the sudoers file.",
 	} {
 		t.Run(string(want), func(t *testing.T) {
 			fakeNodes(t, podNode+files)
-			if want == layout.SudoMissing {
-				must(t, os.Remove(filepath.Join(os.Getenv("PATH"), "sudo")))
-			}
 			NewWithT(t).Expect(importedSystem(t).Sudo).To(Equal(want))
 		})
 	}

@@ -23,15 +23,14 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// fakeNodes makes testdata/fake.sh the only ssh, and changes to the directory with the nodes of an archive.
+// fakeNodes makes testdata/ssh the only ssh, and changes to the directory with the nodes of an archive.
 func fakeNodes(t *testing.T, archive string) {
 	t.Helper()
-	script, err := filepath.Abs("testdata/fake.sh")
+	bin, err := filepath.Abs("testdata")
 	must(t, err)
-	bin, nodes := t.TempDir(), t.TempDir()
-	for program := range strings.FieldsSeq("ssh sudo uname id hostname printenv pgrep systemctl curl cat find grep ls realpath stat cut docker findmnt env sed getent") {
-		must(t, os.Symlink(script, filepath.Join(bin, program)))
-	}
+	_, err = os.ReadDir(bin) // so that Go's test cache notices a change of the scripts
+	must(t, err)
+	nodes := t.TempDir()
 	t.Setenv("PATH", bin)
 	t.Setenv("NODES", nodes)
 	t.Chdir(nodes)
