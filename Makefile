@@ -1,7 +1,8 @@
 # CGO_ENABLED=0: our binary is the agent and etcd on hosts that hold no C library.
 export CGO_ENABLED = 0
-# Everything is built with the same flags, so that it is compiled once.
-GOFLAGS += -trimpath
+# Everything is built with the same flags, so that it is compiled once. Without a debugger's data, a test program links a fifth
+# faster. Stack traces and profiles do not need that data.
+GOFLAGS += -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS
 
 GO         ?= go
@@ -11,13 +12,20 @@ GOLANGCI   ?= $(COMPILE) run github.com/golangci/golangci-lint/v2/cmd/golangci-l
 ACTIONLINT ?= $(COMPILE) run github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 SHELLCHECK ?= shellcheck
 
-.PHONY: all build etcd kubernetes release publish bench lint shellcheck format clean
+.PHONY: all build drill etcd kubernetes release publish bench lint shellcheck format clean
 
 all: build
 
 # The command, in bin/.
 build:
 	$(COMPILE) build -o bin/firedrill ./cmd/firedrill
+
+# The README's first drill. A drill that does not pass has a page too, but one that cannot start has none.
+PAGE := bin/drill.html
+drill: build
+	@rm -f $(PAGE)
+	@bin/firedrill run kubeadm-force-new-cluster --html $(PAGE); status=$$?; \
+		if [ -s $(PAGE) ]; then echo "Open the report in a browser: $$(pwd)/$(PAGE)"; fi; exit $$status
 
 # A released etcd with its tools, for --etcd-bin: make etcd VERSION=3.6.0 builds bin/etcd-3.6.0.
 etcd:
@@ -64,7 +72,7 @@ EXAMPLE := harness/cli/internal/plan/planfile/example
 
 lint: shellcheck
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml fixtures/ci/github-actions.yml $(EXAMPLE)/github.yml
-	$(GOLANGCI) run ./... ./fixtures/testdata/needs
+	$(GOLANGCI) run ./... ./fixtures/testdata/needs ./fixtures/testdata/sidebyside
 
 # The scripts that go to real hosts, the workstation and the VM. sh runs those that set a machine up, so they have no "#!".
 RECOVERER := harness/drill/internal/recoverer

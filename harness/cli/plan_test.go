@@ -58,8 +58,7 @@ func newPlanApp(t *testing.T) *planApp {
 		}
 		return report, nil
 	}
-	p.call("init", exitHeld)
-	shortenRunbooks(t)
+	writeExample(t)
 	return p
 }
 

@@ -38,7 +38,7 @@ type testApp struct {
 }
 
 func newTestApp(t *testing.T) *testApp {
-	t.Cleanup(func() { goleak.VerifyNone(t) })
+	t.Cleanup(func() { goleak.VerifyNone(t, goleak.IgnoreAnyFunction("runtime/pprof.profileWriter")) }) // of -cpuprofile
 	s := &testApp{}
 	s.app = app{
 		manual:  manualFiles,

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -93,15 +93,15 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 }
 
 // collectorBallast makes Go's garbage collector run less often, which saves a third of the time of an evaluation. Unlike a higher
-// GOGC, it adds no more memory for a large operation log than for a small one.
-const collectorBallast = 64 << 20
+// GOGC, it adds no more memory for a large operation log than for a small one. It is allocated once, because only new pages need
+// no clearing.
+var collectorBallast = sync.OnceValue(func() []byte { return make([]byte, 64<<20) })
 
 // busyEvaluating shows the progress of a slow command until done is called. It counts the calls of judge.
 func (a *app) busyEvaluating() (judge results.Judge, done func()) {
 	var evaluated atomic.Int64
-	ballast := make([]byte, collectorBallast)
+	collectorBallast()
 	judge = func(dir string) (reports.Report, error) {
-		defer runtime.KeepAlive(ballast)
 		defer evaluated.Add(1)
 		return a.rejudge(dir)
 	}

@@ -3,11 +3,15 @@ package cli
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"testing/fstest"
 
+	. "github.com/onsi/gomega"
 	"github.com/santhosh-tekuri/jsonschema/v6"
 	"go.yaml.in/yaml/v3"
 
@@ -24,10 +28,32 @@ func withDisasters(t *testing.T, line string) (*testApp, int) {
 // enterExample changes to a new directory with the files of firedrill init.
 func enterExample(t *testing.T) {
 	t.Chdir(t.TempDir())
-	if s, code := withDisasters(t, "init"); code != exitHeld {
-		t.Fatalf("init: exit %d: %s", code, s.stderr.String())
+	writeExample(t)
+}
+
+// example has the files of the first call of writeExample.
+var example fstest.MapFS
+
+// writeExample writes the files of firedrill init, with short runbooks, into the working directory, which must be empty.
+func writeExample(t *testing.T) {
+	t.Helper()
+	g := NewWithT(t)
+	if example != nil {
+		g.Expect(os.CopyFS(".", example)).To(Succeed())
+		return
 	}
+
+	s, code := withDisasters(t, "init")
+	g.Expect(code).To(Equal(exitHeld), "init: %s", &s.stderr)
 	shortenRunbooks(t)
+	written := fstest.MapFS{}
+	g.Expect(filepath.Walk(".", func(name string, info fs.FileInfo, err error) error {
+		if err == nil && !info.IsDir() {
+			written[name] = &fstest.MapFile{Data: []byte(fileText(t, name)), Mode: info.Mode()}
+		}
+		return err
+	})).To(Succeed())
+	example = written
 }
 
 // shortenRunbooks replaces the example's runbooks with scripts of one command, because each validation of a drill reads them.

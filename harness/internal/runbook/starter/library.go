@@ -68,6 +68,11 @@ var (
 	libraryLine = lazyregexp.New(`^(library=|\s*# shellcheck source|# shellcheck disable=SC2034,SC2154)`)
 )
 
+// isPlainLine reports whether a line can match none of includeLine, loaderLine and libraryLine. It is much faster than they are.
+func isPlainLine(line string) bool {
+	return !strings.Contains(line, "lib") && !strings.Contains(line, "dirname") && !strings.Contains(line, "shellcheck")
+}
+
 // selfContained returns a script that needs no other file. The steps and the settings come before the library.
 func (s sources) selfContained(name, settings string) (string, error) {
 	loaded, err := s.inline(loaderFile, settings+settingsEnd+"\n")
@@ -81,6 +86,8 @@ func (s sources) selfContained(name, settings string) (string, error) {
 	var script strings.Builder
 	for line := range strings.Lines(strings.Replace(s[name], steps, "", 1)) {
 		switch {
+		case isPlainLine(line):
+			script.WriteString(line)
 		case loaderLine.MatchString(line):
 			script.WriteString(steps + "\n" + loaded + libraryEnd + checksumOf(library) + "\n")
 		case !libraryLine.MatchString(line):
@@ -102,6 +109,10 @@ func (s sources) inline(name, settings string) (string, error) {
 
 	var text strings.Builder
 	for _, line := range withOneFileEach(source) {
+		if isPlainLine(line) {
+			text.WriteString(line)
+			continue
+		}
 		if libraryLine.MatchString(line) {
 			continue
 		}
