@@ -52,7 +52,7 @@ bench:
 
 # The common words that the filter of output shows.
 .PHONY: words
-words: build
+words: build $(BASE_IMAGE)
 	.ci/words.sh "$$($(BASE_IMAGE))" bin/firedrill >bin/common.txt
 	mv bin/common.txt harness/internal/password/withhold/common.txt
 
@@ -84,5 +84,5 @@ format:
 clean: build
 	bin/firedrill clean
 	fixtures/internal/plainservers/clean.sh 2>/dev/null || true
-	docker image rm firedrill-test-base:bookworm >/dev/null 2>&1 || true
+	docker image rm firedrill-debian:test firedrill-debian:bookworm >/dev/null 2>&1 || true
 	rm -rf bin

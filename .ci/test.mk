@@ -46,13 +46,16 @@ recordings: $(if $(PART),compile-tests)
 	$(SHARDS) -record -specs='recorded && ($(PART))'
 
 # The image on which tests build real hosts. Without it those tests are skipped.
-BASE_IMAGE := fixtures/debian/base-image.sh
-base-image:
+BASE_IMAGE := bin/base-image
+.PHONY: $(BASE_IMAGE)
+$(BASE_IMAGE):
+	$(COMPILE) build -buildvcs=false -o $@ ./fixtures/debian/baseimage
+base-image: $(BASE_IMAGE)
 	$(BASE_IMAGE)
 
 # Compile first, because a drill that is short of CPU is inconclusive. A new machine makes the base image meanwhile.
 .PHONY: compile-tests
-compile-tests:
+compile-tests: $(BASE_IMAGE)
 	$(BASE_IMAGE) >/dev/null & $(COMPILE) list -test -deps -export ./... >/dev/null; status=$$?; wait; exit $$status
 
 other-programs:

@@ -24,7 +24,7 @@ type PlanFlag struct {
 
 // PlanWarning is a problem that a drill will probably meet.
 type PlanWarning struct {
-	Kind    string     `json:"kind"`    // misplaced, etcd-version, etcd-unknown, cluster-flag, ansible, etcd-command, program, terminal, endless or mark
+	Kind    string     `json:"kind"`    // engine, misplaced, etcd-version, etcd-unknown, cluster-flag, ansible, etcd-command, program, terminal, endless or mark
 	Problem string     `json:"problem"` // the beginning of a sentence, which the items complete
 	Items   []PlanItem `json:"items"`
 	Hint    string     `json:"hint,omitempty"`

@@ -54,6 +54,7 @@ type app struct {
 	rejudge   func(dir string) (reports.Report, error)
 	rehearse  func(context.Context, harness.Runtime, rehearse.Options) (reports.Rehearsal, error)
 	runtime   func(context.Context, runtimes.Options) (harness.Runtime, string, error)
+	engine    func(context.Context, runtimes.Options) error // checks the Docker engine for a dry run; nil in tests
 	clean     func(ctx context.Context, warnings io.Writer) ([]string, error)
 	pages     func(context.Context, string, gameday.Exercise) (gamedayrun.Pages, error)
 	signals   *console.Interrupts // nil in tests

@@ -8,6 +8,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/doctor"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
@@ -24,6 +25,7 @@ func (a *app) doctorCommand() *cobra.Command {
 			"what to do. No host is started, and nothing is pulled or built. A Kubernetes cluster is contacted only if you pass\n" +
 			"--runtime kubernetes on the command line.\n\n" +
 			"The exit code describes the hosts that `firedrill run` would use with the same flags: 0 ready, 1 blocked, 2 untried.\n" +
+			"It is also 1 if the firedrill.yaml in this directory needs system containers, and they are blocked.\n" +
 			"3 means an internal or usage error.",
 		Example: `  # Check this machine
   firedrill doctor
@@ -41,9 +43,10 @@ func (a *app) doctorCommand() *cobra.Command {
 			if err := checkRelease(release, true); err != nil {
 				return err
 			}
+			plan := a.planOfDoctor(&hosts)
 			a.sayDefaults()
 			result := doctor.Examine(c.Context(), doctor.Options{
-				Hosts: hosts.Options, KubernetesBin: kubernetesBin, Release: release,
+				Hosts: hosts.Options, KubernetesBin: kubernetesBin, Release: release, Plan: plan,
 				ContactCluster: hosts.Runtime == "kubernetes" && !a.isDefault("--runtime"),
 			})
 			if err := context.Cause(c.Context()); err != nil {
@@ -60,4 +63,23 @@ func (a *app) doctorCommand() *cobra.Command {
 	a.console.AddFormatFlags(c)
 	hosts.add(c, false)
 	return c
+}
+
+// planOfDoctor returns the plan in the working directory if it needs system containers, and gives the hosts its base image. It
+// returns "" if the user asks about a runtime that has no system containers.
+func (a *app) planOfDoctor(hosts *hostFlags) string {
+	asksForOthers := (hosts.Runtime == "process" || hosts.Runtime == "kubernetes") && !a.isDefault("--runtime")
+	if asksForOthers || !exists(planfile.Name) {
+		return ""
+	}
+	plan, err := a.parsePlan(planfile.Name)
+	if err != nil { // it may have drills
+		a.console.WarnOnce(err.Error())
+		return planfile.Name
+	}
+	if len(plan.Disasters) == 0 {
+		return ""
+	}
+	hosts.BaseImage = withFlags(plan.Top, hosts.flags, hosts.flags).Value("base-image")
+	return planfile.Name
 }

@@ -26,6 +26,7 @@ func fakeEngine(ts *testscript.TestScript, neg bool, args []string) {
 		"/_ping":               "OK",
 		"/version":             fmt.Sprintf(`{"Version":"9.9","ApiVersion":"1.41","Os":"linux","Arch":%q,"Components":[{"Name":%q}]}`, arch, args[0]),
 		"/networks/bridge":     `{"Options":{"com.docker.network.bridge.name":"lo"},"IPAM":{"Config":[{"Subnet":"127.0.0.0/8"}]}}`,
+		"/images/json":         "[]",
 		"/images/here/json":    fmt.Sprintf(`{"Os":"linux","Architecture":%q}`, arch),
 		"/images/foreign/json": `{"Os":"linux","Architecture":"pdp11"}`,
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/outfile"
+	"github.com/etcd-firedrill/firedrill/harness/container"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/programs"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
@@ -138,8 +139,11 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 // newRunner checks the requirements of the jobs before anything is started, and returns a runner for them. It stores the
 // directory of the Kubernetes binaries in o and in each job.
 func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
+	var noImage error
 	defer func() {
-		if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
+		if noImage != nil && len(jobs) > 0 { // a sweep has no jobs, and its own journal
+			a.journal(o.drill.Out).Fail(o.hosts.flags.Name(), noImage)
+		} else if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
 			a.journal(o.drill.Out).Begin(o.hosts.flags.Name())
 		}
 	}()
@@ -175,6 +179,11 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	rt, err := a.newRuntime(ctx, &o.hosts)
 	if err != nil {
 		return r, err
+	}
+	if engine, ok := rt.(*container.Runtime); ok && o.hosts.Cluster != "" {
+		if noImage = engine.FetchBaseImage(ctx); noImage != nil {
+			return r, noImage
+		}
 	}
 	endWaiting()
 	return batch.Runner{Journal: journal, Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, nil

@@ -15,6 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
+	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -56,6 +58,7 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		}
 	}
 	if o.drill.Cluster != "" {
+		plan.Warnings = append(a.engineWarnings(ctx, o), plan.Warnings...)
 		proposeEtcd(plan.PlanReview, o.hosts.flags)
 		hosts := slices.DeleteFunc(slices.Clone(plan.RealHosts), func(p reports.PlanPart) bool {
 			has := func(name string) bool {
@@ -75,6 +78,21 @@ func (a *app) forecastDrills(ctx context.Context, o *runOptions, jobs []batch.Jo
 		plan.Summary = append(plan.Summary, reports.PlanFact{Name: "quota", Values: []string{quota}})
 	}
 	return plan, nil
+}
+
+// engineWarnings warns if this machine cannot run system containers. That is no error, because teams check plans on such machines.
+func (a *app) engineWarnings(ctx context.Context, o *runOptions) []reports.PlanWarning {
+	if a.engine == nil {
+		return nil
+	}
+	err := a.engine(ctx, o.hosts.Options)
+	if err == nil {
+		return nil
+	}
+	problem, advice := hint.Cut(err.Error())
+	return []reports.PlanWarning{{
+		Kind: "engine", Problem: "no drill can start on this machine:", Items: []reports.PlanItem{{Name: words.FirstLine(problem)}}, Hint: advice,
+	}}
 }
 
 func reducesQuota(j batch.Job) bool {

@@ -65,7 +65,7 @@ func (h *hostFlags) addEtcdArg(f *pflag.FlagSet) {
 
 func (h *hostFlags) addRealHosts(f *pflag.FlagSet) {
 	f.StringVar(&h.BaseImage, "base-image", "", "build the hosts and the workstation from this Debian "+
-		"`image` (default: "+container.DefaultBaseImage+", which is pulled once)")
+		"`image` (default: "+container.DefaultBaseImage+", which is pulled once, or else built from apt's mirror)")
 	f.BoolVar(&h.NoUserNamespace, "no-user-namespace", false, "run the hosts without a user namespace; "+
 		"root on a host then cannot mount file systems or use a firewall")
 }
@@ -140,9 +140,6 @@ func (h *hostFlags) cleanCommand() string {
 // planned returns the runtime of a dry run, and why it would be chosen.
 func (h *hostFlags) planned(ctx context.Context) string {
 	name, why := h.Choose(ctx)
-	if err := h.CheckEngine(ctx); err != nil {
-		why += "; " + words.FirstLine(err.Error())
-	}
 	text := strings.TrimSuffix(name+", "+why, ", ")
 	if h.MustFetchEtcd() {
 		text += "; etcd " + h.Etcd.Version + " will be downloaded"

@@ -34,7 +34,8 @@ func Main(args []string, manual fs.FS) int {
 		in: os.Stdin, console: console.Console{Out: os.Stdout, Err: os.Stderr, Style: terminal.Style(os.Stdout), Patience: 2 * time.Second}, manual: manual,
 		scenarios: scenarios.All, disasters: scenarios.Disasters(), upgrades: scenarios.Upgrades(),
 		validate: drill.Validate, run: drill.Run, rejudge: drill.Rejudge, rehearse: rehearse.Run,
-		runtime: runtimes.New, clean: runtimes.Clean, pages: servePages, signals: signals, saltFile: salts.PrivateFile(),
+		runtime: runtimes.New, engine: runtimes.CheckEngine,
+		clean: runtimes.Clean, pages: servePages, signals: signals, saltFile: salts.PrivateFile(),
 	}
 	return a.execute(signals.Context, args)
 }

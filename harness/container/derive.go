@@ -90,11 +90,19 @@ func (e *engine) find(ctx context.Context, ref string) (client.ImageInspectResul
 		return image, err
 	}
 	if err := e.pull(ctx, ref); err != nil {
-		return image, hint.Add(fmt.Errorf("the image is not on this machine, and the pull failed: %w", err),
-			"check the image name, or provide the image with docker pull, docker load or docker build")
+		return image, hint.Add(&pullError{err}, "check the image name, or provide the image with docker pull, docker load or docker build")
 	}
 	return e.api.ImageInspect(ctx, ref)
 }
+
+// pullError means that the engine lacks an image, and could not pull it.
+type pullError struct{ cause error }
+
+func (e *pullError) Error() string {
+	return "the image is not on this machine, and the pull failed: " + e.cause.Error()
+}
+
+func (e *pullError) Unwrap() error { return e.cause }
 
 func (e *engine) pull(ctx context.Context, ref string) error {
 	ctx, cancel := context.WithTimeout(ctx, pullLimit)

@@ -29,6 +29,7 @@
 //
 // The first drill builds the images from Debian's mirror, or the user's own.
 //
+//   - If the default base image cannot be pulled, it is built from the mirror of this machine's apt. That image is never removed.
 //   - Ansible's collections are fetched for the first runbook that uses Ansible. If that fails, the drill warns and continues.
 //   - Hosts get no proxy.
 //   - Images are kept for 30 days after their last use, and the shared volumes `firedrill-programs-…` and `firedrill-template-…`

@@ -24,7 +24,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh
+//go:embed dockerfiles/*.Dockerfile dockerfiles/common.sh dockerfiles/host.sh dockerfiles/bootstrap.sh
 var dockerfiles embed.FS
 
 // ourContext returns the build context of our Dockerfile for a role.
@@ -134,6 +134,11 @@ func (r *Runtime) buildSection(ctx context.Context, role, what, base string, con
 	args := proxyArgs(r.engine.host)
 	if base != "" {
 		args["BASE"] = &base
+		access := r.mirrorAccess(ctx, base)
+		mirrorArgs(args, access)
+		for _, secret := range access.Passwords {
+			log.masker.LearnSecret("password", secret)
+		}
 	}
 	for _, arg := range section.Args {
 		name, value, _ := strings.Cut(arg, "=")

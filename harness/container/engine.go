@@ -76,7 +76,7 @@ func (o Options) offerProcesses(err error) error {
 }
 
 func (o Options) onlyRealHosts() bool {
-	return o.BaseImage != "" || (o.EtcdBin != "" && o.EtcdVersion == "")
+	return o.OnlySystemContainers || o.BaseImage != "" || (o.EtcdBin != "" && o.EtcdVersion == "")
 }
 
 // connect returns the first engine that answers within the limit.

@@ -107,17 +107,16 @@ func withoutIgnored(files []layout.File, dockerfile string) ([]layout.File, erro
 // onBase calls build with the ID of the base image, which Dockerfiles get as the argument BASE.
 func (i *imageReader) onBase(build func(base string) (string, error)) (string, error) {
 	r := i.runtime
-	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
 	if r.buildsNothing {
-		base, _ := r.present(i.ctx, ref) // without it, no tag is found
+		base, _ := r.present(i.ctx, r.baseName(i.ctx)) // without it, no tag is found
 		if tag, err := build(base.ID); err == nil {
 			return tag, nil
 		}
 		return "", layout.ErrNotBuilt
 	}
-	base, err := r.fetch(i.ctx, ref)
+	base, err := r.fetchBase(i.ctx)
 	if err != nil {
-		return "", baseImageError(ref, err)
+		return "", err
 	}
 	return build(base.ID)
 }

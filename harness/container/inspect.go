@@ -4,7 +4,6 @@ package container
 
 import (
 	"archive/tar"
-	"cmp"
 	"context"
 	"embed"
 	"errors"
@@ -84,7 +83,7 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	if buildDir != "" {
 		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
 	}
-	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
+	ref := r.baseName(ctx)
 	base, ok := r.present(ctx, ref)
 	if !ok {
 		if ref != DefaultBaseImage {

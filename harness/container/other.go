@@ -37,8 +37,14 @@ func (r *Runtime) Close() error { return nil }
 // Build always fails on this platform.
 func (r *Runtime) Build(context.Context, string) (harness.Rack, error) { return nil, errSystem }
 
-// HasBaseImage always fails on this platform.
-func (r *Runtime) HasBaseImage(context.Context) (bool, error) { return false, errSystem }
+// FindBaseImage always fails on this platform.
+func (r *Runtime) FindBaseImage(context.Context) (string, bool, error) { return "", false, errSystem }
+
+// FetchBaseImage always fails on this platform.
+func (r *Runtime) FetchBaseImage(context.Context) error { return errSystem }
+
+// BuildBaseImage always fails on this platform.
+func (r *Runtime) BuildBaseImage(context.Context, string) error { return errSystem }
 
 // UsesDiskOf returns false, because there are no containers here.
 func (r *Runtime) UsesDiskOf(context.Context, string) bool { return false }

@@ -3,7 +3,6 @@
 package container
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,10 +29,9 @@ type realImages struct {
 // Our Dockerfiles extend the base image, and the cluster's Dockerfiles extend ours. That takes minutes. The volumes
 // take seconds.
 func (r *Runtime) imagesOf(ctx context.Context, of *layout.Cluster) (images realImages, err error) {
-	ref := cmp.Or(r.opt.BaseImage, DefaultBaseImage)
-	base, err := r.fetch(ctx, ref)
+	base, err := r.fetchBase(ctx)
 	if err != nil {
-		return images, baseImageError(ref, err)
+		return images, err
 	}
 	if err := r.buildImageDirs(ctx, of.ImageDirs); err != nil {
 		return images, err

@@ -95,7 +95,7 @@ func (r *Runtime) Build(ctx context.Context, drill string) (harness.Rack, error)
 
 func (r *Runtime) buildRack(ctx context.Context, drill string, closed bool) (*rack, error) {
 	if r.image == "" {
-		return nil, errors.New("a runtime with BaseImage or EtcdBin creates only system containers, but the drill specifies no cluster")
+		return nil, errors.New("a runtime with OnlySystemContainers, BaseImage or EtcdBin creates only system containers, but the drill specifies no cluster")
 	}
 	k, err := newRack(ctx, r, drill, closed)
 	if err != nil {

@@ -4,7 +4,6 @@ package container
 
 import (
 	"archive/tar"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -39,7 +38,7 @@ func (r *Runtime) buildImageDirs(ctx context.Context, dirs layout.ImageDirs) err
 // buildImageDir builds the Dockerfile in dir and returns the tag. It uses a generated tag, so that none of the user's tags is
 // overwritten.
 func (r *Runtime) buildImageDir(ctx context.Context, dir string) (string, error) {
-	base, err := r.engine.api.ImageInspect(ctx, cmp.Or(r.opt.BaseImage, DefaultBaseImage))
+	base, err := r.engine.api.ImageInspect(ctx, r.baseName(ctx))
 	if err != nil {
 		return "", err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -51,6 +52,7 @@ type journalContent struct {
 
 	Command string  `json:"command,omitempty"` // set only for a command with a single result instead of Drills
 	Result  *Result `json:"result,omitempty"`
+	Error   string  `json:"error,omitempty"` // why Command started no drill
 }
 
 // Result is the result of a command. One of its fields is set.
@@ -70,6 +72,12 @@ type journalEntry struct {
 // Begin records the start of a command that has one result, so that an older result is not shown if it fails or is killed.
 func (j *Journal) Begin(command string) {
 	j.update(func() { j.content = journalContent{Started: time.Now(), Command: command} })
+}
+
+// Fail records a command that has started no drill, and its error, which must not quote the user's files. It creates the directory.
+func (j *Journal) Fail(command string, err error) {
+	_ = runsdir.Make(j.Dir) // without the directory, there is no older result either
+	j.update(func() { j.content = journalContent{Started: time.Now(), Command: command, Error: err.Error()} })
 }
 
 // End records the result of the command that was passed to Begin.
@@ -229,6 +237,9 @@ func LastCommand(dir string, judge func(dir string) (reports.Report, error), say
 
 	if content.Result != nil {
 		return content.Result, nil
+	}
+	if content.Error != "" {
+		return nil, fmt.Errorf("the last command, `firedrill %s`, started no drill: %s", content.Command, content.Error)
 	}
 	if content.Command != "" {
 		return nil, fmt.Errorf("the last command, `firedrill %s`, has no result: it failed, was killed or is still running", content.Command)

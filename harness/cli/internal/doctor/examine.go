@@ -16,6 +16,7 @@ type Options struct {
 	KubernetesBin  string
 	Release        download.Release // set by --kubernetes-version
 	ContactCluster bool             // whether to contact the cluster of --runtime kubernetes
+	Plan           string           // the file of a plan whose drills need system containers, or ""
 }
 
 // Examine checks every kind of drill. Faults and Kubernetes are checked for the runtime that a drill would choose.
@@ -31,7 +32,13 @@ func Examine(ctx context.Context, o Options) Result {
 	if controlPlane.State != Blocked {
 		_, nodePrograms = o.checkPrograms(ctx, programs.FindForNodes, programs.OfNodes())
 	}
-	return Result{Runtime: o.Hosts.Runtime, Reason: why, State: chosen.State, Kinds: []Kind{
+	state := chosen.State
+	blockedPlan := ""
+	if o.Plan != "" && realHosts.State == Blocked {
+		state = Blocked
+		blockedPlan = o.Plan
+	}
+	return Result{Runtime: o.Hosts.Runtime, Reason: why, State: state, BlockedPlan: blockedPlan, Kinds: []Kind{
 		{"processes", "hosts as processes", processes},
 		{"containers", "hosts as containers", containers},
 		{"real-hosts", "system containers (--cluster)", realHosts},

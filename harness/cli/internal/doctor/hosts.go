@@ -1,7 +1,6 @@
 package doctor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -56,7 +55,7 @@ func (o Options) checkContainers(ctx context.Context) Finding {
 // checkRealHosts checks system containers. It never returns Ready, because cgroups and vxlan can be tested only by booting a
 // host.
 func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) Finding {
-	has, err := engine.HasBaseImage(ctx)
+	image, has, err := engine.FindBaseImage(ctx)
 	if err != nil {
 		return fromError(Blocked, err)
 	}
@@ -64,7 +63,9 @@ func (o Options) checkRealHosts(ctx context.Context, engine *container.Runtime) 
 	if o.Hosts.BaseImage != "" {
 		advice += " --base-image " + words.Quote(o.Hosts.BaseImage)
 	}
-	image := cmp.Or(o.Hosts.BaseImage, container.DefaultBaseImage)
+	if !has && o.Hosts.BaseImage == "" {
+		return untried("the first drill must pull "+image+" or build it from apt's mirror, which takes minutes", advice)
+	}
 	if !has {
 		return untried("the first drill must pull "+image+" and build the host image, which takes minutes", advice)
 	}

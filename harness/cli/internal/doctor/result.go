@@ -16,8 +16,10 @@ const (
 type Result struct {
 	Runtime string `json:"runtime"`          // the runtime that a drill would use
 	Reason  string `json:"reason,omitempty"` // why Runtime was chosen; empty if the user chose it
-	State   State  `json:"state"`            // the state of Runtime
+	State   State  `json:"state"`            // the state of Runtime, or Blocked with BlockedPlan
 	Kinds   []Kind `json:"kinds"`
+
+	BlockedPlan string `json:"blocked_plan,omitempty"` // the plan in the working directory, if its drills cannot start
 }
 
 // Kind is a kind of drill, with its finding.

@@ -30,6 +30,9 @@ func (r Result) Text(width int) string {
 			b.WriteString(hang("", indent, width, "hint: "+advice))
 		}
 	}
+	if r.BlockedPlan != "" {
+		return b.String() + "\n" + hang("", 0, width, "The drills of "+r.BlockedPlan+" cannot start, because they need system containers: see the hints above.")
+	}
 	choice := strings.TrimSuffix("Drills use the "+r.Runtime+" runtime, "+r.Reason, ", ")
 	return b.String() + "\n" + hang("", 0, width, choice+".") + hang("", 0, width, conclusions[r.State])
 }

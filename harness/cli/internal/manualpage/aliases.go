@@ -27,6 +27,7 @@ var aliases = map[string]address{
 	"install-the-backup-job": {"your-backups", "install-the-backup-job"},
 	"lacks":                  {"runbooks", "missing-dependencies"},
 	"mac":                    {"start", "in-a-container-and-on-a-mac"},
+	"offline":                {"start", "offline-or-behind-a-proxy"},
 	"overview":               {"start", "how-a-drill-works"},
 	"packages":               {"start", "packages"},
 	"read-a-result":          {"results", "read-a-result"},

@@ -41,10 +41,13 @@ func (o Options) FetchEtcd(ctx context.Context, say func(format string, args ...
 		return nil
 	}
 	_, err := o.Etcd.Fetch(ctx, say)
-	if _, isOffline := errors.AsType[*net.OpError](err); isOffline {
-		return hint.Add(err, "if this machine has that etcd, replace etcd-version by etcd-bin, with the directory of its programs")
+	if ctx.Err() != nil {
+		return err
 	}
-	return err
+	if _, isOffline := errors.AsType[*net.OpError](err); isOffline {
+		err = hint.Add(err, "if this machine has that etcd, replace etcd-version by etcd-bin, with the directory of its programs")
+	}
+	return hint.Add(err, "to use the built-in etcd %[1]s instead, which may behave differently, pass --etcd-version %[1]s", embedded.Version)
 }
 
 // MustFetchEtcd reports whether FetchEtcd would download something.

@@ -104,7 +104,7 @@ func (o Options) Choose(ctx context.Context) (name, why string) {
 }
 
 // CheckEngine returns an error if --cluster is set but no Docker engine can run system containers.
-func (o Options) CheckEngine(ctx context.Context) error {
+func CheckEngine(ctx context.Context, o Options) error {
 	if o.Cluster == "" {
 		return nil
 	}
@@ -120,7 +120,7 @@ func (o Options) CheckEngine(ctx context.Context) error {
 // Engine returns a runtime for system containers, or an error if no Docker engine is usable. It waits for a busy engine, and
 // creates nothing.
 func (o Options) Engine(ctx context.Context) (*container.Runtime, error) {
-	return container.New(ctx, container.Options{BaseImage: cmp.Or(o.BaseImage, container.DefaultBaseImage)})
+	return container.New(ctx, container.Options{OnlySystemContainers: true, BaseImage: o.BaseImage})
 }
 
 // Processes returns the process runtime, or why it cannot work here. It leaves nothing behind.
@@ -155,7 +155,7 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 	if err := embedded.Static(); err != nil {
 		return nil, "", err
 	}
-	if err := o.CheckEngine(ctx); err != nil {
+	if err := CheckEngine(ctx, o); err != nil {
 		return nil, "", err
 	}
 	name, why := o.Choose(ctx)
@@ -165,7 +165,8 @@ func New(ctx context.Context, o Options) (rt harness.Runtime, why string, err er
 		options.BaseImage = "" // a configured base image applies only with --cluster
 		if o.Cluster != "" {
 			options.NoUserNamespace = o.NoUserNamespace
-			options.BaseImage = cmp.Or(o.BaseImage, container.DefaultBaseImage)
+			options.OnlySystemContainers = true
+			options.BaseImage = o.BaseImage
 			options.Progress = o.Progress
 		}
 		rt, err = container.New(ctx, options)

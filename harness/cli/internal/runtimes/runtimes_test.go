@@ -90,7 +90,7 @@ func TestRealHostsWaitLongerForAnEngineThanAuto(t *testing.T) {
 	defer server.Close()
 	t.Setenv("DOCKER_HOST", "tcp://"+server.Listener.Addr().String())
 	checked := make(chan error)
-	go func() { checked <- Options{Cluster: "systemd"}.CheckEngine(t.Context()) }()
+	go func() { checked <- CheckEngine(t.Context(), Options{Cluster: "systemd"}) }()
 	<-asked
 	Options{Runtime: "auto"}.Choose(t.Context()) // it begins later, and gives up
 	close(idle)

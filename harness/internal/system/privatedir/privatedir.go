@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
+	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -22,20 +25,25 @@ const cleaner owner.Cleaner = "directory"
 
 // Main removes the directory of a killed drill, if args select that: see owner.Cleaner.
 func Main(args []string) {
-	cleaner.Main(args, func(_ context.Context, base, drill string) error {
-		heir, err := owner.Inherit(base, drill)
-		if err != nil {
-			return err
-		}
-		return (&Dir{owner: heir}).Remove()
-	})
+	cleaner.Main(args, func(_ context.Context, base, drill string) error { return removeAbandoned(base, drill) })
 }
+
+func removeAbandoned(base, drill string) error {
+	heir, err := owner.Inherit(base, drill)
+	if err != nil {
+		return err
+	}
+	return (&Dir{owner: heir}).Remove()
+}
+
+// suffix distinguishes the directory's lock from that of the drill's hosts.
+const suffix = "-data"
 
 // Create makes the private directory of a drill.
 func Create(drill string) (_ *Dir, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("create a private directory for the snapshot's data: %w", err)
+			err = fmt.Errorf("create a private directory: %w", err)
 		}
 	}()
 
@@ -43,7 +51,7 @@ func Create(drill string) (_ *Dir, err error) {
 	if err != nil {
 		return nil, err
 	}
-	claimed, err := owner.Claim(base, drill+"-data")
+	claimed, err := owner.Claim(base, drill+suffix)
 	if err != nil {
 		return nil, err
 	}
@@ -55,17 +63,40 @@ func Create(drill string) (_ *Dir, err error) {
 	return d, nil
 }
 
+// Await is Create for a directory that several processes may want. While another has it, Await calls waiting once, and waits.
+func Await(ctx context.Context, name string, waiting func()) (*Dir, error) {
+	waiting = sync.OnceFunc(waiting)
+	for poll := time.Tick(200 * time.Millisecond); ; {
+		d, err := Create(name)
+		if errors.Is(err, fs.ErrExist) { // its owner was killed
+			err = removeAbandoned(owner.DefaultBase(), name+suffix)
+			if err == nil || errors.Is(err, fs.ErrNotExist) {
+				continue
+			}
+		}
+		if !errors.Is(err, owner.ErrAlive) {
+			return d, err
+		}
+		waiting()
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-poll:
+		}
+	}
+}
+
 // Path returns the absolute path of the directory.
 func (d *Dir) Path() string { return filepath.Join(d.owner.Dir(), Name) }
 
 // CheckSpace returns an error if the directory's file system has fewer free bytes than needed.
 func (d *Dir) CheckSpace(needed int64) error {
-	var fs syscall.Statfs_t
-	if err := syscall.Statfs(d.Path(), &fs); err != nil {
+	var stat syscall.Statfs_t
+	if err := syscall.Statfs(d.Path(), &stat); err != nil {
 		return fmt.Errorf("measure the free space in %s: %w", d.Path(), err)
 	}
 
-	free := int64(fs.Bavail * uint64(fs.Bsize))
+	free := int64(stat.Bavail * uint64(stat.Bsize))
 	if free < needed {
 		err := fmt.Errorf("the backups need at least %d MiB in %s, but only %d MiB are free", needed>>20, d.Path(), free>>20)
 		return hint.Add(err, "free some space, or set TMPDIR to a directory on a larger disk")
@@ -77,7 +108,7 @@ func (d *Dir) CheckSpace(needed int64) error {
 func (d *Dir) Remove() error {
 	err := owner.RemoveTree(d.Path())
 	if err != nil {
-		err = hint.Add(fmt.Errorf("remove the snapshot's data: %w", err), "run firedrill clean")
+		err = hint.Add(fmt.Errorf("remove a private directory: %w", err), "run firedrill clean")
 	}
 	return errors.Join(err, d.owner.Release(err != nil))
 }

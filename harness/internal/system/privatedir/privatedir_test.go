@@ -1,12 +1,15 @@
 package privatedir_test
 
 import (
+	"context"
+	"errors"
 	"math"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/owner"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/privatedir"
 )
 
@@ -36,5 +39,43 @@ func TestDirectoryIsPrivateAndLeavesNothing(t *testing.T) {
 	}
 	if left, err := os.ReadDir(tmp); err != nil || len(left) > 0 {
 		t.Errorf("got %v and the error %v in TMPDIR, want nothing", left, err)
+	}
+}
+
+func TestAwaitWaitsForTheOwner(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	first, err := privatedir.Create("shared")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	if _, err := privatedir.Await(ctx, "shared", cancel); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v while the owner has the directory, want it to wait until it is cancelled", err)
+	}
+	second, err := privatedir.Await(t.Context(), "shared", func() { _ = first.Remove() })
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := second.Remove(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAwaitReplacesTheDirectoryOfAKilledOwner(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
+	killed := filepath.Join(owner.DefaultBase(), "shared-data")
+	if err := errors.Join(os.MkdirAll(filepath.Join(killed, privatedir.Name, "old"), 0o700), os.WriteFile(filepath.Join(killed, owner.LockFile), nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+
+	dir, err := privatedir.Await(t.Context(), "shared", func() { t.Error("it waits for a dead owner") })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer dir.Remove()
+	if left, err := os.ReadDir(dir.Path()); err != nil || len(left) > 0 {
+		t.Errorf("got %v and the error %v, want an empty directory", left, err)
 	}
 }
