@@ -1,10 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/doctor"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
@@ -25,7 +27,7 @@ func (a *app) doctorCommand() *cobra.Command {
 			"what to do. No host is started, and nothing is pulled or built. A Kubernetes cluster is contacted only if you pass\n" +
 			"--runtime kubernetes on the command line.\n\n" +
 			"The exit code describes the hosts that `firedrill run` would use with the same flags: 0 ready, 1 blocked, 2 untried.\n" +
-			"It is also 1 if the firedrill.yaml in this directory needs system containers, and they are blocked.\n" +
+			"It is also 1 if system containers are blocked and this directory has a firedrill.yaml, whose drills need them.\n" +
 			"3 means an internal or usage error.",
 		Example: `  # Check this machine
   firedrill doctor
@@ -65,21 +67,18 @@ func (a *app) doctorCommand() *cobra.Command {
 	return c
 }
 
-// planOfDoctor returns the plan in the working directory if it needs system containers, and gives the hosts its base image. It
-// returns "" if the user asks about a runtime that has no system containers.
+// planOfDoctor returns the plan in the working directory, and gives the hosts its base image. It returns "" if there is
+// none, or if the user asks about a runtime that has no system containers.
 func (a *app) planOfDoctor(hosts *hostFlags) string {
 	asksForOthers := (hosts.Runtime == "process" || hosts.Runtime == "kubernetes") && !a.isDefault("--runtime")
 	if asksForOthers || !exists(planfile.Name) {
 		return ""
 	}
 	plan, err := a.parsePlan(planfile.Name)
-	if err != nil { // it may have drills
+	if err != nil {
 		a.console.WarnOnce(err.Error())
-		return planfile.Name
+	} else if !config.Given(hosts.flags.Lookup("base-image")) {
+		hosts.BaseImage = cmp.Or(plan.Top.Value("base-image"), hosts.BaseImage)
 	}
-	if len(plan.Disasters) == 0 {
-		return ""
-	}
-	hosts.BaseImage = withFlags(plan.Top, hosts.flags, hosts.flags).Value("base-image")
 	return planfile.Name
 }

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -141,10 +142,11 @@ func (a *app) checkJobs(o *drillFlags, jobs []batch.Job) error {
 func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r batch.Runner, err error) {
 	var noImage error
 	defer func() {
+		command := strings.Join(o.hosts.command.Names(), "") // it has one
 		if noImage != nil && len(jobs) > 0 { // a sweep has no jobs, and its own journal
-			a.journal(o.drill.Out).Fail(o.hosts.flags.Name(), noImage)
+			a.journal(o.drill.Out).Fail(command, noImage)
 		} else if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
-			a.journal(o.drill.Out).Begin(o.hosts.flags.Name())
+			a.journal(o.drill.Out).Begin(command)
 		}
 	}()
 

@@ -16,7 +16,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/render"
 )
@@ -90,9 +89,8 @@ func (a *app) engineWarnings(ctx context.Context, o *runOptions) []reports.PlanW
 		return nil
 	}
 	problem, advice := hint.Cut(err.Error())
-	return []reports.PlanWarning{{
-		Kind: "engine", Problem: "no drill can start on this machine:", Items: []reports.PlanItem{{Name: words.FirstLine(problem)}}, Hint: advice,
-	}}
+	problem, _, _ = strings.Cut(problem, ": ") // doctor shows the causes
+	return []reports.PlanWarning{{Kind: "engine", Problem: "no drill can start here:", Items: []reports.PlanItem{{Name: problem}}, Hint: advice}}
 }
 
 func reducesQuota(j batch.Job) bool {

@@ -28,5 +28,8 @@ APT::Update::Pre-Invoke { "printenv FTP_PROXY | grep '^machine ' >/dev/shm/apt-a
 Dir::Etc::netrc "/dev/shm/apt-auth.conf";
 CONFIG
 
+rm -rf /setup /usr/sbin/policy-rc.d /usr/bin/sh.distrib /var/cache/apt/*.bin /var/log/apt/* /var/log/*.log
+find /run -mindepth 1 -maxdepth 1 ! -name lock -exec rm -rf {} + || true # an engine may mount files there
+# Each machine makes its own identity.
+rm -f /etc/ssh/ssh_host_* /etc/machine-id /var/lib/dbus/machine-id
 : >/etc/machine-id
-rm -rf /setup /usr/sbin/policy-rc.d /etc/ssh/ssh_host_* /var/lib/dbus/machine-id /var/cache/apt/*.bin /var/log/apt/* /var/log/*.log
