@@ -143,7 +143,7 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	var noImage error
 	defer func() {
 		command := strings.Join(o.hosts.command.Names(), "") // it has one
-		if noImage != nil && len(jobs) > 0 { // a sweep has no jobs, and its own journal
+		if noImage != nil && len(jobs) > 0 {                 // a sweep has no jobs, and its own journal
 			a.journal(o.drill.Out).Fail(command, noImage)
 		} else if err != nil && batch.HasDrills(o.drill.Out) { // otherwise `firedrill check` would show an older result
 			a.journal(o.drill.Out).Begin(command)
@@ -183,9 +183,10 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		return r, err
 	}
 	if engine, ok := rt.(*container.Runtime); ok && o.hosts.Cluster != "" {
-		if noImage = engine.FetchBaseImage(ctx); noImage != nil {
-			return r, noImage
-		}
+		noImage = engine.FetchBaseImage(ctx)
+	}
+	if noImage != nil {
+		return r, noImage
 	}
 	endWaiting()
 	return batch.Runner{Journal: journal, Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, nil
