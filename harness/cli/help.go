@@ -84,7 +84,7 @@ const (
 	inDrillGroup = "Commands that work only inside a runbook or a game day's shell"
 )
 
-// firstCommands are the commands with which the README and the first guide begin too.
+// firstCommands are the commands with which the first guide begins too. The README has the first as `make drill`.
 const firstCommands = `  firedrill run kubeadm-force-new-cluster   # a published recovery; needs no Docker
   firedrill init                            # write an example plan and runbooks
   firedrill test data-lost                  # test the plan's restore script`

@@ -169,17 +169,15 @@ func TestHelpReadmeAndFirstGuideBeginWithTheSameCommands(t *testing.T) {
 		return found
 	}
 	want := calls(firstCommands)
-	for _, file := range []string{"README.md", manualpage.Dir + "/01-start.md"} {
-		page, err := os.ReadFile("../../" + file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, rest, _ := strings.Cut(string(page), "```")
-		firstBlock, _, _ := strings.Cut(rest, "```")
-		if got := calls(firstBlock); !slices.Equal(got, want) {
-			t.Errorf("%s begins with %q, want %q", file, got, want)
-		}
+	firstBlock := func(page string) string { return strings.Split(page, "```")[1] }
+	if got := calls(firstBlock(fileText(t, "../../"+manualpage.Dir+"/01-start.md"))); !slices.Equal(got, want) {
+		t.Errorf("the first guide begins with %q, want %q", got, want)
 	}
+
+	readme := fileText(t, "../../README.md")
+	expectTexts(t, firstBlock(readme), "make drill", "make test")
+	expectTexts(t, fileText(t, "../../Makefile"), want[0])
+	expectTexts(t, readme, want[1:]...)
 }
 
 func TestShortHelpHasAtMostADozenFlagsAndFiftyLines(t *testing.T) {

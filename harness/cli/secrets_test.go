@@ -1,4 +1,4 @@
-package secrets
+package cli
 
 import (
 	"errors"
@@ -7,12 +7,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/secrets"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
 func TestOnlySampleClustersWithPasswordsHaveASecret(t *testing.T) {
-	settings, err := filepath.Glob("../../../../fixtures/clusters/*/cluster.yaml")
+	settings, err := filepath.Glob("../../fixtures/clusters/*/cluster.yaml")
 	if err != nil || len(settings) == 0 {
 		t.Fatalf("got the clusters %v and %v, want some", settings, err)
 	}
@@ -23,7 +24,7 @@ func TestOnlySampleClustersWithPasswordsHaveASecret(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := InInputs(o, map[string][]string{o.Cluster: files.Names()}, nil)
+		got := secrets.InInputs(o, map[string][]string{o.Cluster: files.Names()}, nil)
 		if want := slices.Contains(withPasswords, filepath.Base(o.Cluster)); got != want {
 			t.Errorf("%s has a secret: got %t, want %t", o.Cluster, got, want)
 		}
@@ -37,7 +38,7 @@ func TestARunbookShowsWhichOfItsInputsAreSecret(t *testing.T) {
 	}
 	for variable, want := range map[string]bool{"WORD": false, "OTHER=Marble-Gate": false, "WORD=Marble-Gate": true} {
 		o := drill.Options{RunbookName: file, Runbook: drill.RunbookOptions{Env: []string{variable}}}
-		if got := InInputs(o, nil, nil); got != want {
+		if got := secrets.InInputs(o, nil, nil); got != want {
 			t.Errorf("%s is a secret: got %t, want %t", variable, got, want)
 		}
 	}
@@ -57,7 +58,7 @@ func TestTheUsersSettingsAreSearchedInsideALibrary(t *testing.T) {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte("DB_PASSWORD='Marble-Gate'\n"), 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		if got := InInputs(drill.Options{}, map[string][]string{dir: {name}}, nil); got != want {
+		if got := secrets.InInputs(drill.Options{}, map[string][]string{dir: {name}}, nil); got != want {
 			t.Errorf("%s is searched: got %t, want %t", name, got, want)
 		}
 	}

@@ -1,27 +1,29 @@
-package salts
+package cli
 
 import (
 	"os"
 	"path/filepath"
 	"sync"
 	"testing"
+
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/salts"
 )
 
 func TestConcurrentCommandsCreateOnePrivateSalt(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "firedrill", "salt")
-	created := make([]Private, 8)
+	created := make([]salts.Private, 8)
 	var group sync.WaitGroup
 	for i := range created {
 		group.Go(func() {
 			var err error
-			if created[i], err = EnsurePrivate(file); err != nil {
+			if created[i], err = salts.EnsurePrivate(file); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	group.Wait()
 
-	want, err := ReadPrivate(file)
+	want, err := salts.ReadPrivate(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +45,8 @@ func TestAnEmptyPrivateSaltIsNotUsed(t *testing.T) {
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := EnsurePrivate(file); err == nil || got.salt.IsWeak() {
+	random, _ := salts.ReadPrivate("")
+	if got, err := salts.EnsurePrivate(file); err == nil || got != random || got == (salts.Private{}) {
 		t.Errorf("got the salt %v and the error %v, want a random salt and an error", got, err)
 	}
 }

@@ -1,10 +1,11 @@
-package revisiongap
+package drill_test
 
 import (
 	"testing"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/revisiongap"
 )
 
 func TestOnlyWritesCloseTheGap(t *testing.T) {
@@ -20,7 +21,7 @@ func TestOnlyWritesCloseTheGap(t *testing.T) {
 		{name: "a restore without a bump", revisions: []int64{20_001, 5001}, lag: 15_000},
 		{name: "the traffic catches up", revisions: []int64{5001, 19_998, 20_003, 20_004}, closed: 3 * time.Second},
 	} {
-		var w Watch
+		var w revisiongap.Watch
 		w.Open(harness.RevisionGap{From: 5000, To: 20_000}, time.Second)
 		w.See(harness.Operation{Outcome: harness.Acked, Effective: true, Revision: 19_999}) // sent while the gap was written
 		for i, revision := range c.revisions {

@@ -1,9 +1,10 @@
-package guess
+package drill_test
 
 import (
 	"testing"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/drill/internal/guess"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/site"
 	"github.com/etcd-firedrill/firedrill/harness/internal/wire/realstep"
@@ -11,7 +12,7 @@ import (
 
 func TestAnUnsupportedCallOfABackupJobPreventsAPass(t *testing.T) {
 	recorder := &record.Recorder{}
-	host := Recorder{Site: &site.Site{Recorder: recorder}, Host: "m1"}
+	host := guess.Recorder{Site: &site.Site{Recorder: recorder}, Host: "m1"}
 	for _, report := range []realstep.Step{
 		{Kind: realstep.Unreached, Title: "monitoring.example"},
 		{Kind: realstep.Lack, Key: string(harness.LacksProgram), Title: "crictl with this command or flag"},
