@@ -31,29 +31,36 @@ func enterExample(t *testing.T) {
 	writeExample(t)
 }
 
-// example has the files of the first call of writeExample.
+// example has the result of readExample, because init takes longer than most tests.
 var example fstest.MapFS
 
-// writeExample writes the files of firedrill init, with short runbooks, into the working directory, which must be empty.
+// writeExample adds the files of firedrill init, with short runbooks, to the working directory.
 func writeExample(t *testing.T) {
 	t.Helper()
-	g := NewWithT(t)
-	if example != nil {
-		g.Expect(os.CopyFS(".", example)).To(Succeed())
-		return
+	dir, err := os.Getwd()
+	NewWithT(t).Expect(err).NotTo(HaveOccurred())
+	if example == nil {
+		example = readExample(t)
+		t.Chdir(dir)
 	}
+	NewWithT(t).Expect(os.CopyFS(dir, example)).To(Succeed())
+}
 
+// readExample runs init in a new working directory, and returns its files.
+func readExample(t *testing.T) fstest.MapFS {
+	t.Chdir(t.TempDir())
 	s, code := withDisasters(t, "init")
-	g.Expect(code).To(Equal(exitHeld), "init: %s", &s.stderr)
+	NewWithT(t).Expect(code).To(Equal(exitHeld), "init: %s", &s.stderr)
 	shortenRunbooks(t)
-	written := fstest.MapFS{}
-	g.Expect(filepath.Walk(".", func(name string, info fs.FileInfo, err error) error {
+
+	files := fstest.MapFS{}
+	NewWithT(t).Expect(filepath.Walk(".", func(name string, info fs.FileInfo, err error) error {
 		if err == nil && !info.IsDir() {
-			written[name] = &fstest.MapFile{Data: []byte(fileText(t, name)), Mode: info.Mode()}
+			files[name] = &fstest.MapFile{Data: []byte(fileText(t, name)), Mode: info.Mode()}
 		}
 		return err
 	})).To(Succeed())
-	example = written
+	return files
 }
 
 // shortenRunbooks replaces the example's runbooks with scripts of one command, because each validation of a drill reads them.
