@@ -101,7 +101,7 @@ var borders = []border{
 		why: "the ledger is a leaf: evidence must stay readable whatever else changes",
 	},
 	{
-		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/system/userdir/memo", "ours/harness/internal/password/withhold", "ours/harness/internal/verdict/texts", "ours/harness/drill/internal/record"}, reader...), deep: true,
+		from: []string{"ours/harness/drill/internal/record"}, never: []string{"ours/...", "outside/..."}, save: append([]string{"ours/harness", "ours/harness/internal/system/files", "ours/harness/internal/etcd/dbsize", "ours/harness/internal/etcd/settings", "ours/harness/internal/host/diskspace", "ours/harness/internal/system/runsdir", "ours/harness/internal/password", "ours/harness/internal/system/userdir/memo", "ours/harness/internal/password/withhold", "ours/harness/internal/verdict/texts", "ours/harness/drill/internal/record"}, reader...), deep: true,
 		why: "the record of a drill is written the same way whatever is recorded",
 	},
 	{

@@ -58,6 +58,9 @@ func RaisedQuota(flags []string, bytes int64) string {
 // notInFlag are the characters that a user's flag must not have.
 const notInFlag = " \n\t'"
 
+// inFlagName are the characters of a flag's name.
+const inFlagName = "abcdefghijklmnopqrstuvwxyz0123456789-_"
+
 // UserFlags is ClusterSpec.UserFlags for a cluster without TLS.
 func UserFlags(args []string) ([]string, error) { return ClusterSpec{}.UserFlags(args) }
 
@@ -67,8 +70,10 @@ func (c ClusterSpec) UserFlags(args []string) ([]string, error) {
 	var flags []string
 	for _, arg := range args {
 		flag := strings.TrimLeft(arg, "-")
-		name := flag[:strings.IndexAny(flag+"=", "="+notInFlag)]
-		if name == "" || strings.ContainsAny(arg, notInFlag) { // the value may be a password, so the error has only the name
+		rest := strings.TrimLeft(flag, inFlagName)
+		name := strings.TrimSuffix(flag, rest)
+		// The value may be a password, so the error has only the name.
+		if name == "" || (rest != "" && rest[0] != '=') || strings.ContainsAny(arg, notInFlag) {
 			return nil, fmt.Errorf("etcd flag %q: pass it as --name=value, without spaces or single quotes", "--"+name)
 		}
 		for _, r := range refusedFlags {

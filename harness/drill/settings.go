@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"hash/maphash"
 	"maps"
 	"slices"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/observe"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/trial"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/wait"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -82,15 +82,10 @@ func versionOn(host string, views []harness.MemberView) (version string) {
 // keyRange matches the keys of a role's permission: see observe.Auth.
 var keyRange = lazyregexp.New(`"(\\.|[^"\\])*"\.\."(\\.|[^"\\])*"`)
 
-// keyRangeSeed is never stored, so a placeholder cannot confirm a guess.
-var keyRangeSeed = maphash.MakeSeed()
-
 // withoutKeyRanges replaces the key ranges of roles, which are prefixes of the user's keys. Equal ranges get equal placeholders.
 func withoutKeyRanges(auth []string) []string {
 	for i, line := range auth {
-		auth[i] = keyRange.ReplaceAllStringFunc(line, func(keys string) string {
-			return fmt.Sprintf("[withheld-%06x]", maphash.String(keyRangeSeed, keys)>>40)
-		})
+		auth[i] = keyRange.ReplaceAllStringFunc(line, withhold.Placeholder)
 	}
 	return auth
 }

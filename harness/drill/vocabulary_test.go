@@ -59,6 +59,31 @@ func TestADrillShowsTheWordsOfItsInputsButNotTheirValues(t *testing.T) {
 	}
 }
 
+func TestNumbersAreShownUnlessTheyMayBeSecretOrData(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "restore.sh")
+	if err := os.WriteFile(path, []byte("#!/bin/bash\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	flags := []string{"initial-cluster-token=Tq4Zr8Lw2Xv6Nb1Km", "backup-gpg=Hc7Jd3Ms9Pf5Wy2Ga", "cert-file=/pki/zorbling.crt"}
+	cluster := &layout.Cluster{Members: []layout.Member{{Host: "m1", Flags: flags}}}
+	rb, err := runbook.Load(path, cluster, runbook.Options{Env: []string{"CODE=4938170", "ROOM=blue-7730152"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const text = "104857600 4938170 7730152 Tq4Zr8Lw2Xv6Nb1Km Hc7Jd3Ms9Pf5Wy2Ga /pki/zorbling.crt"
+	for want, o := range map[string]Options{
+		"104857600 *** [] [] [] /pki/zorbling.crt": {},
+		"[] *** [] [] [] /pki/zorbling.crt":        {PreloadFrom: "own.db", Keep: true},
+	} {
+		var passwords password.Masker
+		filter := (&plan{layout: cluster, runbook: rb}).prepareMasking(&passwords, o)
+		if got := regexp.MustCompile(`withheld-\w+`).ReplaceAllString(filter.Text(passwords.Output(text)), ""); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestSettingsAreNotMistakenForCode(t *testing.T) {
 	for name, c := range map[string]struct {
 		text    string

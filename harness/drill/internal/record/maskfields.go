@@ -51,7 +51,7 @@ var unmasked = []exception{
 	{
 		names: `Evidence.EtcdArgs Settings.Members Settings.Auth HostSettings.Supervision HostSettings.Firewall FileAccess.Path
 			FileAccess.Flag FileAccess.Owner FileAccess.Readers FileAccess.Writers`,
-		reason: "checks compare these settings with each other and with --expect-setting; maskSetting masks those that are passwords",
+		reason: "checks compare these settings with each other and with --expect-setting; maskSettings hides their secrets",
 	},
 }
 

@@ -94,6 +94,7 @@ func finished(ev harness.Evidence, secrets ...string) *harness.Evidence {
 func TestEveryStringOfTheEvidenceIsMaskedOrListed(t *testing.T) {
 	var ev harness.Evidence
 	plant(t, reflect.ValueOf(&ev).Elem(), "")
+	ev.EtcdArgs = append(ev.EtcdArgs, "name="+planted) // a check must parse it
 	before, err := json.Marshal(ev)
 	if err != nil {
 		t.Fatal(err)

@@ -1,12 +1,10 @@
 package record
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 )
 
 // maskStep returns a step without the passwords in its command, and without the known ones.
@@ -22,7 +20,7 @@ func (r *Recorder) maskStep(s harness.StepRecord) harness.StepRecord {
 
 // maskEvidence masks every string of the evidence, except for the fields in unmasked.
 func (r *Recorder) maskEvidence(ev *harness.Evidence) {
-	maskSettings(ev)
+	r.maskSettings(ev)
 	ev.BackupJob = editedCopy(ev.BackupJob, func(job *harness.BackupJobRecord) {
 		job.Trace = editedCopy(job.Trace, r.maskJobTrace)
 		job.TraceAfter = editedCopy(job.TraceAfter, r.maskJobTrace)
@@ -30,21 +28,6 @@ func (r *Recorder) maskEvidence(ev *harness.Evidence) {
 
 	r.maskStrings(reflect.ValueOf(ev).Elem(), r.Passwords.Command)
 }
-
-// maskSettings masks the settings of etcd.
-func maskSettings(ev *harness.Evidence) {
-	ev.EtcdArgs = edited(ev.EtcdArgs, maskSetting)
-	for _, s := range []*harness.Settings{&ev.Settings.Before, &ev.Settings.After, &ev.Settings.Restarted} {
-		s.Members = maps.Clone(s.Members)
-		for host, settings := range s.Members {
-			s.Members[host] = edited(settings, maskSetting)
-		}
-	}
-}
-
-// maskSetting masks an etcd setting that is a password. Other settings stay unchanged even if they contain a known password,
-// because checks compare them.
-func maskSetting(setting *string) { *setting = password.Mask(*setting) }
 
 // editedCopy returns an edited copy of a value, or nil for nil.
 func editedCopy[T any](value *T, edit func(*T)) *T {

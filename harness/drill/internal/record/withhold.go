@@ -15,7 +15,7 @@ import (
 
 // ownFields lists, by type, the evidence fields that need no redaction. They hold firedrill's own observations or the user's
 // input, not the output of programs, which may have a secret or the cluster's keys. All other strings are redacted, so a new field is safe by
-// default. etcd's exit messages are redacted even in these fields.
+// default. etcd's exit messages are redacted even in these fields, and withholdSettings redacts its settings.
 var ownFields = map[string]string{
 	"Evidence": `Drill Scenario Runtime EtcdVersion Firedrill Hosts BornHosts EtcdArgs Rerun Inputs Batch TrafficPrefix Cluster
 		NodesEtcdVersion VersionedCalls Checks Faults Settings Exits IgnoredPlaces SupervisorCalls Gone Power Starts Backups Fetches
@@ -74,6 +74,7 @@ func (r *Recorder) Withhold(decided harness.Evidence) harness.Evidence {
 		job.TraceAfter = nil
 	})
 	r.learnNamesInFailure(ev)
+	r.withholdSettings(&ev)
 	withholdIn(r.Output, &ev)
 	ev.OutputWithheld = r.Output.IsStrict() || r.Output.HasWithheld()
 	return ev
@@ -95,7 +96,7 @@ func (r *Recorder) learnNamesInFailure(ev harness.Evidence) {
 	}
 }
 
-// LearnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' settings.
+// LearnOwnWords makes the filter allow the words that appear unredacted in the evidence anyway, such as the members' URLs.
 func (r *Recorder) LearnOwnWords() {
 	if r.Output == nil {
 		return
@@ -111,7 +112,8 @@ func (r *Recorder) LearnOwnWords() {
 	}
 	ev := r.Evidence()
 	r.addExitsOf(ev)
-	maskSettings(&ev)
+	r.maskSettings(&ev)
+	keepPublicSettings(&ev)
 	texts.EditStrings(reflect.ValueOf(&ev).Elem(), "", unchanged, func(_ reflect.Type, field string, outer texts.StringEdit) texts.StringEdit {
 		switch {
 		case isOwnField(field):

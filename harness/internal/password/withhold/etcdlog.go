@@ -26,7 +26,7 @@ var ownLine = lazyregexp.New(`^(?:\{"level":"\w+","ts":|[\dT:.+Z-]{20,}\t(?:debu
 	`\[signal SIG|goroutine \d+ |created by \S+\.|\t\S+\.(?:go|s):\d|[\w./%-]+\.\S+\([^=]*\)\s*$)`)
 
 // EtcdLog is like Text, for etcd's log. A JSON entry stays valid JSON, and keeps its message and field names. Without a user's
-// data, etcd's own lines stay as they are, unless they quote its environment or its arguments.
+// data, etcd's own lines stay as they are, unless they quote its environment, its arguments or its settings.
 func (f *Filter) EtcdLog(log string) string {
 	if f == nil {
 		return log
@@ -34,8 +34,8 @@ func (f *Filter) EtcdLog(log string) string {
 
 	var out strings.Builder
 	for line := range strings.Lines(log) {
-		switch quotesInput := strings.Contains(line, "environment variable") || strings.Contains(line, `"args":`); {
-		case f.strict == nil && !quotesInput && ownLine.MatchString(line):
+		switch {
+		case f.strict == nil && !quotesInput(line) && ownLine.MatchString(line):
 			out.WriteString(line)
 		case strings.HasPrefix(line, `{"level":`) && json.Valid([]byte(line)):
 			out.WriteString(jsonString.ReplaceAllStringFunc(line, f.logField))
@@ -44,6 +44,10 @@ func (f *Filter) EtcdLog(log string) string {
 		}
 	}
 	return out.String()
+}
+
+func quotesInput(line string) bool {
+	return strings.Contains(line, "environment variable") || strings.Contains(line, `"args":`) || strings.Contains(line, "starting an etcd server")
 }
 
 // logField filters a match of jsonString.

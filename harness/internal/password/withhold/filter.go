@@ -89,8 +89,18 @@ func (f *Filter) Text(text string) string {
 
 func (f *Filter) placeholderFor(unknown string) string {
 	f.used.Store(true)
+	return placeholder(f.seed, unknown)
+}
+
+// processSeed is like Filter.seed.
+var processSeed = maphash.MakeSeed()
+
+// Placeholder returns a placeholder for a whole text, without a filter. Within one process, equal texts get equal placeholders.
+func Placeholder(text string) string { return placeholder(processSeed, text) }
+
+func placeholder(seed maphash.Seed, text string) string {
 	const leadingOne = 1 << 24 // keeps the leading zeros of six digits
-	return PlaceholderStart + strconv.FormatUint(leadingOne|maphash.String(f.seed, unknown)%leadingOne, 16)[1:] + "]"
+	return PlaceholderStart + strconv.FormatUint(leadingOne|maphash.String(seed, text)%leadingOne, 16)[1:] + "]"
 }
 
 // refusedFlag matches the message of an etcd that has exited before it read any data.

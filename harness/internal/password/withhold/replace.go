@@ -101,7 +101,14 @@ func (v *vocabulary) nextGap(field string, last gap) gap {
 	g.from += before
 	g.to -= after
 	g.unknown -= before + after
+	if g.hasWord && v.isShownNumber(field[g.from:g.to]) {
+		g.unknown = 0
+	}
 	return g
+}
+
+func (v *vocabulary) isShownNumber(text string) bool {
+	return len(text) <= maxLone && digitsIn(text) == len(text) && !v.hidesNumbers && v.words[text] != denied
 }
 
 // punctuation returns how many symbols of a run belong to the anchor next to it. At the end of a field, there is no allowance, and

@@ -123,7 +123,7 @@ func TestOnlyTheUnknownPartOfAWordIsWithheld(t *testing.T) {
 		"cannot stat '/tmp/old.«Ab3dE9fGhi»/restore.db': No such file",
 		"https://ops:«s3cr3t!x@»k8smaster1:2379/health",
 		`{"token":"«aB#9%zz&Qq»","host":"m1"}`,
-		"card «1234-5678-9012-3456», pin «493817», since «1599398800»",
+		"card «1234-5678-9012-3456», account «493817493817»",
 		"«Zq7»-Password and «Password123»",
 		"«r4938170» and «r1000712x»",
 	)
@@ -132,12 +132,52 @@ func TestOnlyTheUnknownPartOfAWordIsWithheld(t *testing.T) {
 	}
 }
 
+func TestALoneNumberIsShown(t *testing.T) {
+	expectWithheld(t, newDrillFilter().Text,
+		"backup has 204800 bytes, expected at least 104857600",
+		`{"revision":12345678901,"size":2345678} (4938170), size=4938170.`,
+		"«123456789012» «493817-493817» «493817!x» «x493817»",
+	)
+}
+
+func TestANumberThatMayBeASecretOrDataIsWithheld(t *testing.T) {
+	f := newDrillFilter()
+	f.DenyNumbers("LOGIN=ops:493817")
+	expectWithheld(t, f.Text, "pin «493817» of 204800")
+	f.HideNumbers()
+	expectWithheld(t, f.Text, "pin «493817» of «204800»")
+	expectWithheld(t, New().Text, "error: «204800»")
+}
+
+func TestAChangeOfWritingSystemEndsAWord(t *testing.T) {
+	const script = `backup=/var/backups/etcd/latest.db what=スナップショット
+echo "バックアップ${backup}が小さすぎます（${size}バイト）" "${what}を${host}で復元しました。"
+echo "备份${backup}太小，已停止恢复" "백업 ${backup}이 없습니다" "ไฟล์${backup}เล็กเกินไป" "Ошибка:${backup}" "Größe:${size}"`
+	for _, f := range []*Filter{newDrillFilter(), New()} {
+		f.Learn(script, "k8smaster1")
+		expectWithheld(t, f.Text,
+			"バックアップ/var/backups/etcd/latest.dbが小さすぎます（20480バイト）",
+			"スナップショットをk8smaster1で復元しました。",
+			"备份/var/backups/etcd/latest.db太小，已停止恢复",
+			"백업 /var/backups/etcd/latest.db이 없습니다",
+			"ไฟล์/var/backups/etcd/latest.dbเล็กเกินไป",
+			"Ошибка:/var/backups/etcd/latest.db Größe:20480",
+			"バックアップ«zJr4i0B3JrTA»が小さすぎます",
+			"latest.db«芝麻开门»",
+		)
+	}
+	f := newDrillFilter()
+	f.Learn(script)
+	expectWithheld(t, f.Text, "（104857600バイト）", "（1.5GiBバイト）", "备份2027-01-08T09:00:01Z太小", "«Größenwahn»")
+}
+
 func TestEtcdsOwnLogStaysReadable(t *testing.T) {
 	f := newDrillFilter()
 	expectWithheld(t, f.EtcdLog,
 		`{"level":"info","ts":"2027-01-08T09:00:00Z","msg":"added member","added-peer-id":"8e9e05c52164694d","size":12345678}`,
 		"\tgo.etcd.io/raft/v3@v3.6.0/log.go:324 +0x1a5f3c",
 		`{"level":"warn","ts":"2027-01-08T09:00:00Z","msg":"unrecognized environment variable","environment-variable":"ETCD_KEY=«zJr4i0B3JrTA»"}`,
+		`{"level":"info","ts":"2027-01-08T09:00:00Z","msg":"starting an etcd server","name":"m1","initial-cluster-token":"«zJr4i0B3JrTA»"}`,
 		"+ export TOKEN=«zJr4i0B3JrTA»",
 	)
 }

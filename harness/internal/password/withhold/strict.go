@@ -38,7 +38,7 @@ var usual = sync.OnceValue(func() map[string]bool {
 func (l *strictList) Add(text string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for word := range strings.FieldsFuncSeq(text, isSeparator) {
+	for word := range byScript(strings.FieldsFuncSeq(text, isSeparator)) {
 		l.added[normalized(word)] = true
 	}
 }
@@ -138,7 +138,7 @@ func isPartOfIO(line string, at span) bool {
 
 func (l *strictList) wordsOf(line string) (words []word) {
 	end := 0
-	for text := range strings.FieldsFuncSeq(line, isSeparator) {
+	for text := range byScript(strings.FieldsFuncSeq(line, isSeparator)) {
 		begin := end + strings.Index(line[end:], text)
 		end = begin + len(text)
 		words = append(words, l.wordAt(line, span{begin, end}))

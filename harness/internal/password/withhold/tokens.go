@@ -3,6 +3,7 @@ package withhold
 import (
 	"net/netip"
 	"strings"
+	"unicode/utf8"
 )
 
 // wideSymbol is the first of the three bytes of Unicode's punctuation, arrows and boxes.
@@ -29,10 +30,21 @@ func digitsIn(text string) (n int) {
 }
 
 func wordLength(text string) (n int) {
-	for n < len(text) && isWordByte[text[n]] {
+	for n < len(text) && isWordByte[text[n]] && text[n] < utf8.RuneSelf {
+		n++
+	}
+	if n == len(text) || !isWordByte[text[n]] {
+		return n
+	}
+	for end := scriptLength(text); n < end && isWordByte[text[n]]; {
 		n++
 	}
 	return n
+}
+
+// endsWord reports whether a word ends after the first n bytes of a text, of which the last is ASCII.
+func endsWord(text string, n int) bool {
+	return n == len(text) || !isWordByte[text[n]] || (text[n] >= utf8.RuneSelf && scriptLength(text[n-1:]) == 1)
 }
 
 // token is a part of the text between two blanks: a word, a number or a run of symbols.
@@ -46,7 +58,8 @@ type token struct {
 const (
 	minAnchor    = 3 // bytes
 	maxAllowance = 5
-	maxDigits    = 5   // of a number that is shown without being known
+	maxDigits    = 5   // of a number that is shown without being known, even among other unknown characters
+	maxLone      = 11  // digits of a number that is shown if it stands alone, such as a size in bytes
 	ellipsis     = "…" // marks where a text was cut
 )
 
@@ -75,7 +88,7 @@ func (v *vocabulary) tokenAt(field string, at int) token {
 	s := v.standingOf(word)
 	if isDigit(word[0]) && (s < added || n < minDenied) {
 		switch length := quantity.lengthIn(text); {
-		case length == 0 || wordLength(text[length:]) > 0:
+		case length == 0 || !endsWord(text, length):
 		case length > maxDigits:
 			return anchor(length, added)
 		default:
@@ -127,7 +140,7 @@ func (v *vocabulary) formLength(text string, word int) int {
 		return 0
 	}
 	for _, f := range v.forms {
-		if n := f.lengthIn(text); n > 0 && wordLength(text[n:]) == 0 {
+		if n := f.lengthIn(text); n > 0 && endsWord(text, n) {
 			return n
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 	"unicode"
+	"unicode/utf8"
 )
 
 //go:embed common.txt
@@ -48,9 +49,10 @@ const (
 type vocabulary struct {
 	forms []form
 
-	mu     sync.RWMutex
-	words  map[string]standing // in lower case
-	fields map[string]bool     // the texts between blanks, and the runs of symbols, that were added
+	mu           sync.RWMutex
+	words        map[string]standing // in lower case
+	fields       map[string]bool     // the texts between blanks, and the runs of symbols, that were added
+	hidesNumbers bool                // see HideNumbers
 }
 
 // newVocabulary returns a vocabulary for the output of a drill that starts at a time.
@@ -104,7 +106,7 @@ func (f *Filter) Deny(value string) {
 	v := f.vocabulary
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	for word := range strings.FieldsFuncSeq(value, isSymbol) {
+	for word := range byScript(strings.FieldsFuncSeq(value, isSymbol)) {
 		key := strings.ToLower(word)
 		if len(word) < minDenied || digitsIn(word) == len(word) || v.words[key] >= added {
 			continue
@@ -115,9 +117,29 @@ func (f *Filter) Deny(value string) {
 	}
 }
 
+// DenyNumbers hides the long numbers in a value, unless they were learned. Other numbers are shown if they stand alone.
+func (f *Filter) DenyNumbers(value string) {
+	v := f.vocabulary
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for number := range strings.FieldsFuncSeq(value, func(r rune) bool { return r < '0' || r > '9' }) {
+		if len(number) > maxDigits {
+			v.words[number] = max(v.words[number], denied)
+		}
+	}
+}
+
+// HideNumbers hides all long numbers that were not learned, because they may be a snapshot's data.
+func (f *Filter) HideNumbers() {
+	v := f.vocabulary
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.hidesNumbers = true
+}
+
 // eachWord visits the words of a text, and the names that they form: "db-1.example" also has "db-1", "db", "1" and "example".
 func eachWord(text string, visit func(string)) {
-	for compound := range strings.FieldsFuncSeq(text, func(r rune) bool { return isSymbol(r) && !isJoiner(r) }) {
+	for compound := range byScript(strings.FieldsFuncSeq(text, func(r rune) bool { return isSymbol(r) && !isJoiner(r) })) {
 		compound = strings.TrimFunc(compound, isJoiner)
 		visit(compound)
 		for label := range strings.SplitSeq(compound, ".") {
@@ -137,6 +159,9 @@ func unquoted(field string) string { return strings.Trim(field, "\"'`\\();,:") }
 func (v *vocabulary) standingOf(word string) standing {
 	if s := v.words[word]; s != absent || len(word) > maxWord || !strings.ContainsFunc(word, unicode.IsUpper) {
 		return s
+	}
+	if word[0] >= utf8.RuneSelf {
+		return v.words[strings.ToLower(word)]
 	}
 	var buffer [maxWord]byte
 	key := append(buffer[:0], word...)

@@ -24,7 +24,11 @@ func Settings(c *etcdconfig.Config) string {
 	if c == nil {
 		return ""
 	}
-	return strings.Join(c.Flags(), "\n")
+	flags := c.Flags()
+	for i, flag := range flags { // another line of a value must not look like a setting
+		flags[i] = strings.ReplaceAll(flag, "\n", " ")
+	}
+	return strings.Join(flags, "\n")
 }
 
 // Resolve follows the links in an absolute path, as far as the path exists.

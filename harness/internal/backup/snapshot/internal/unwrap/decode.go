@@ -206,6 +206,7 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 // withoutSecrets filters the errors of --decrypt-command, because age quotes a key that it got instead of a path.
 func withoutSecrets(printed string, argv []string) string {
 	filter := withhold.ForSecrets(time.Now())
+	filter.HideNumbers()
 	filter.Learn(password.WithoutSuspects(password.Mask(strings.Join(argv, " "))))
 	return filter.Text(printed)
 }
