@@ -19,6 +19,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/drillclient"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/gamedayrun"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/drill"
@@ -63,6 +64,8 @@ type app struct {
 	settings []string // flags set outside the command line, with their origin
 	hasPlan  bool     // the command has read a plan
 
+	attempts results.Attempts // see recordAttempt
+
 	// cache has the cluster and the runbooks for planning. A command must not use it for files that it changes.
 	cache *memo.Cache
 
@@ -73,6 +76,7 @@ type app struct {
 // which firedrill uses for an inconclusive drill.
 func (a *app) execute(ctx context.Context, args []string) int {
 	a.cache = new(memo.Cache)
+	a.attempts = results.Attempts{}
 	root := a.command()
 	root.SetArgs(args)
 	if slices.Contains(args, cobra.ShellCompRequestCmd) || slices.Contains(args, cobra.ShellCompNoDescRequestCmd) {
@@ -80,10 +84,11 @@ func (a *app) execute(ctx context.Context, args []string) int {
 	}
 	root.PersistentPreRunE = func(c *cobra.Command, operands []string) error {
 		_, ofCommand, _ := root.Find(args) // it has found c before
-		if err := config.CheckRepeated(c, ofCommand, a.console.Say); err != nil {
-			return err
+		err := config.CheckRepeated(c, ofCommand, a.console.Say)
+		if err == nil {
+			err = a.defaults(c, operands)
 		}
-		return a.defaults(c, operands)
+		return errors.Join(err, a.recordAttempt(c, operands))
 	}
 	root.SetOut(a.console.Out)
 	root.SetErr(a.console.Err)

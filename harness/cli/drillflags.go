@@ -144,6 +144,15 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		}
 	}()
 
+	journal := a.journal(o.drill.Out)
+	journal.Cluster = o.planCluster
+	if err := journal.Queue(jobs); err != nil {
+		return r, err
+	}
+	if len(jobs) > 0 { // their own attempts take the place of those for whole disasters
+		a.attempts.End()
+	}
+
 	if err := a.checkJobs(o, jobs); err != nil {
 		return r, err
 	}
@@ -155,14 +164,6 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		return r, err
 	}
 
-	journal := a.journal(o.drill.Out)
-	journal.Cluster = o.planCluster
-	endWaiting := func() {}
-	if len(jobs) > 0 { // the first drill is under way, because a download or the engine may hang
-		if endWaiting, err = journal.Attempt(jobs[0]); err != nil {
-			return r, err
-		}
-	}
 	if err := o.files.Clear(); err != nil {
 		return r, err
 	}
@@ -176,7 +177,6 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	if err != nil {
 		return r, err
 	}
-	endWaiting()
 	return batch.Runner{Journal: journal, Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, nil
 }
 

@@ -29,11 +29,7 @@ func (a *app) sweepJournal(sweepDir string) *batch.Journal {
 
 // beginStoredRehearsal records the start of a plan's rehearsal. The returned function stores its report in firedrill-runs, for
 // `firedrill check`, `firedrill status` and `firedrill report record`.
-func (a *app) beginStoredRehearsal(backups string) (store func(reports.Rehearsal), err error) {
-	end, err := results.Goal{Row: results.RehearsalRow, Subject: backups}.Begin(defaultRunsDir, a.today())
-	if err != nil {
-		return nil, err
-	}
+func (a *app) beginStoredRehearsal() (store func(reports.Rehearsal)) {
 	journal := a.journal(defaultRunsDir)
 	journal.Begin("rehearse")
 	journal.ExpectUnlistedRun()
@@ -42,12 +38,12 @@ func (a *app) beginStoredRehearsal(backups string) (store func(reports.Rehearsal
 		name := time.Now().Format(batch.StampLayout) + results.RehearsalInfix + report.ID
 		err := rehearse.Store(filepath.Join(defaultRunsDir, name, results.Rehearsal), report)
 		if err == nil {
-			end()
+			a.attempts.End()
 			err = results.AddRehearsal(defaultRunsDir, name, report)
 		}
 		if err != nil {
 			a.console.Say("warning: this result could not be stored in %s: %v", defaultRunsDir, err)
 		}
 		journal.End(batch.Result{Rehearsal: &report})
-	}, nil
+	}
 }

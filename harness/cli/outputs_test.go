@@ -37,7 +37,7 @@ func TestNoCommandReplacesAFileOfTheUser(t *testing.T) {
 			s.same("the backup", fileText(t, "backups/newest.db"), "whole")
 		}
 	}
-	s.call("status", exitHeld)
+	s.call("status", exitInconclusive, "0 of 1 drill", "rehearsal missing")
 }
 
 func TestEveryCommandReplacesItsOwnOutput(t *testing.T) {

@@ -263,17 +263,16 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 
 // beginSweep records the attempt until the sweep's own files show that it is unfinished, and clears the output files. An
 // existing sweep may still be refused, so it keeps them until it is open.
-func (a *app) beginSweep(o *policyOptions, s *sweeprun.Sweep, journal *batch.Journal) (err error) {
-	end := func() {}
+func (a *app) beginSweep(o *policyOptions, s *sweeprun.Sweep, journal *batch.Journal) error {
 	s.Opened = func() error {
-		end()
+		a.attempts.End()
 		return o.results.Clear()
 	}
 	if exists(filepath.Join(s.Dir, sweep.ResultFile)) {
 		return nil
 	}
 	if journal != nil && s.PlanInputs != nil {
-		if end, err = (results.Goal{Row: results.RestoreTimeRow, Subject: s.PlanInputs.Subject}).Begin(journal.Dir, a.today()); err != nil {
+		if err := a.attempts.Begin(journal.Dir, a.today(), results.Goal{Row: results.RestoreTimeRow, Subject: s.PlanInputs.Subject}); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/download"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/outfile"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/inputs"
+	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/terminal"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
@@ -213,6 +214,11 @@ func (o *rehearseOptions) login() (rehearse.Login, error) {
 // runRehearsal validates the options, and runs a rehearsal. The metrics and the JUnit, HTML and Markdown reports are written
 // even after an internal error.
 func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) {
+	if o.planInputs != nil && !o.dryRun { // recordAttempt does not look for the newest file of the plan's backups
+		if err := a.attempts.Begin(defaultRunsDir, a.today(), results.Goal{Row: results.RehearsalRow, Subject: o.planInputs.Subject}); err != nil {
+			return err
+		}
+	}
 	if o.options.As, err = o.login(); err != nil {
 		return err
 	}
@@ -262,9 +268,7 @@ func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) 
 	if planned := o.planInputs; planned != nil {
 		salt := a.salting().For(ctx, planned.Run.Plan, planned.Run.SourcesOfKeys())
 		used = new(salt.Inputs(planned.PlanInputs))
-		if storeReport, err = a.beginStoredRehearsal(used.Subject); err != nil {
-			return err
-		}
+		storeReport = a.beginStoredRehearsal()
 	}
 	if err := o.files.Clear(); err != nil {
 		return err

@@ -110,7 +110,7 @@ func (s *modelApp) step() {
 	case 5:
 		s.interrupt("test")
 		s.interrupt("rehearse")
-		for _, run := range slices.Concat(m.runs["data-lost"], m.runs["rehearsal"]) {
+		for _, run := range slices.Concat(m.runs["data-lost"], m.runs["quota-exceeded"], m.runs["rehearsal"]) {
 			run.isRetried = true
 		}
 	case 6:

@@ -363,7 +363,7 @@ func TestCtrlCEndsReadyUntilTheRunIsRepeated(t *testing.T) {
 	s.call("test", exitHeld)
 	s.interrupt("test")
 	s.interrupt("rehearse")
-	s.call("status", exitInconclusive, "14 of 16", "rehearsal missing", "next: firedrill test --pending")
+	s.call("status", exitInconclusive, "0 of 16", "rehearsal missing", "next: firedrill test")
 	s.call("test --pending", exitHeld)
 	s.call("rehearse", exitHeld)
 	s.call("status", exitHeld)

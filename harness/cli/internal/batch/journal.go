@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -39,6 +40,7 @@ type Journal struct {
 
 	mu      sync.Mutex
 	jobs    [][]journalEntry
+	queued  map[string][]func() // ends the attempts of the jobs that have not started, by queueKey
 	content journalContent
 }
 
@@ -118,22 +120,50 @@ func (j *Journal) finish(job int, outcomes []render.Outcome) {
 	})
 }
 
-// Attempt records that a job of a plan is about to start. Call end once its results are stored.
-func (j *Journal) Attempt(job Job) (end func(), err error) {
-	var ends []func()
-	if j != nil && j.Cluster != "" {
-		for _, title := range job.Titles() {
-			if end, err = (results.Goal{Row: title, Subject: j.Cluster}).Begin(cmp.Or(j.Dir, results.DefaultDir), j.Now()); err != nil {
-				return nil, err
-			}
-			ends = append(ends, end)
-		}
+// Queue records an attempt for each drill of a plan's jobs, so that no drill keeps an older pass if the command ends before it.
+func (j *Journal) Queue(jobs []Job) error {
+	if j.Cluster == "" {
+		return nil
 	}
-	return func() {
-		for _, end := range ends {
-			end()
+	j.queued = map[string][]func(){}
+	for _, job := range jobs {
+		end, err := j.begin(job)
+		if err != nil {
+			return err
 		}
-	}, nil
+		j.queued[queueKey(job)] = append(j.queued[queueKey(job)], end)
+	}
+	return nil
+}
+
+// queueKey is the same for the repetitions of a job.
+func queueKey(job Job) string { return strings.Join(job.Titles(), "\n") }
+
+// attempt records that a job of a plan is about to start, in place of its attempt from Queue. Call end once its results are stored.
+func (j *Journal) attempt(job Job) (end func(), err error) {
+	if end, err = j.begin(job); err != nil || j == nil || j.Cluster == "" {
+		return end, err
+	}
+	key := queueKey(job)
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if waiting := j.queued[key]; len(waiting) > 0 {
+		waiting[0]()
+		j.queued[key] = waiting[1:]
+	}
+	return end, nil
+}
+
+func (j *Journal) begin(job Job) (end func(), err error) {
+	var attempts results.Attempts
+	if j == nil || j.Cluster == "" {
+		return attempts.End, nil
+	}
+	var goals []results.Goal
+	for _, title := range job.Titles() {
+		goals = append(goals, results.Goal{Row: title, Subject: j.Cluster})
+	}
+	return attempts.End, attempts.Begin(cmp.Or(j.Dir, results.DefaultDir), j.Now(), goals...)
 }
 
 // addToHistory adds the results of a job to the directory's history. It does nothing for a nil journal.

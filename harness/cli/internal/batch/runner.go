@@ -112,7 +112,7 @@ func (r Runner) Report(ctx context.Context, j Job) (reports.Report, error) {
 }
 
 func (r Runner) drill(ctx context.Context, j Job, d *display) (reports.Report, error) {
-	end, err := r.Journal.Attempt(j)
+	end, err := r.Journal.attempt(j)
 	if err != nil {
 		return reports.Report{}, err
 	}

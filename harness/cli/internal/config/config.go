@@ -59,12 +59,18 @@ func Apply(c *cobra.Command) (applied []string, err error) {
 			all.put(f.Name, s)
 		}
 		s, ok := all[f.Name]
-		if !ok || !Settable(f) || f.Changed || err != nil {
+		if !ok || !Settable(f) || f.Changed {
 			return
 		}
 		if s.isEmpty() {
 			empty = append(empty, f)
-		} else if err = s.apply(c, f); err == nil {
+			return
+		}
+		refused := s.apply(c, f) // even after an error, because a run needs its --plan and --out to record its attempt
+		if err == nil {
+			err = refused
+		}
+		if err == nil {
 			applied = append(applied, fmt.Sprintf("--%s from %s", f.Name, s.from))
 		}
 	})

@@ -27,6 +27,11 @@ const (
 	ClusterDiffRow = "cluster diff"
 )
 
+// GoalOfDisaster stands for the rows of all drills of a disaster.
+func GoalOfDisaster(disaster, cluster string) Goal {
+	return Goal{Row: "all drills of " + disaster, Subject: cluster}
+}
+
 func (g Goal) key() string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(g.Row+"\n"+g.Subject))) }
 
 // Attempt is a run that has begun, and has stored no result. It has failed, was killed, or is still running.
@@ -65,6 +70,35 @@ func (g Goal) Begin(dir string, now time.Time) (end func(), err error) {
 		return nil, hint.Add(fmt.Errorf("record the start of the run: %w", err), "%s must be writable", dir)
 	}
 	return func() { _ = os.Remove(path) }, nil // if the file stays, the result is newer
+}
+
+// Attempts are the attempts that a command has recorded, and not yet ended. The zero value has none.
+type Attempts struct{ ends map[Goal]func() }
+
+// Begin is like Goal.Begin, for those of the goals that have no attempt yet.
+func (a *Attempts) Begin(dir string, now time.Time, goals ...Goal) error {
+	if a.ends == nil {
+		a.ends = map[Goal]func(){}
+	}
+	for _, g := range goals {
+		if a.ends[g] != nil {
+			continue
+		}
+		end, err := g.Begin(dir, now)
+		if err != nil {
+			return err
+		}
+		a.ends[g] = end
+	}
+	return nil
+}
+
+// End ends all attempts. Call it once the result is stored, or other files show that it is missing.
+func (a *Attempts) End() {
+	for _, end := range a.ends {
+		end()
+	}
+	a.ends = nil
 }
 
 // attemptOf reads the name of an attempt's file.

@@ -10,7 +10,8 @@ func (s *Status) withAttempts(row Row, subject string) Row {
 	lacksRepetition := len(row.repetitions) > 0 && row.run.Drill != nil && len(row.repetitions) < row.run.Drill.Batch.Repeat
 	goal := results.Goal{Row: row.Name, Subject: subject}
 	for _, attempt := range s.stored.Attempts {
-		if attempt.IsFor(goal) && (attempt.Started.After(row.Time) || lacksRepetition) {
+		isOfRow := attempt.IsFor(goal) || attempt.IsFor(results.GoalOfDisaster(row.Disaster, subject))
+		if isOfRow && (attempt.Started.After(row.Time) || lacksRepetition) {
 			row = s.withoutResult(row, attempt)
 		}
 	}

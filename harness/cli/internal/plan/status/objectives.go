@@ -219,7 +219,20 @@ func (s *Status) recoveryPointRow() Row {
 		row.Detail = "not required without an rpo"
 	}
 	row.Ignored = p.RPO == 0 && row.State != Passed
+	if row.State == Passed && !s.hasSeenBackup() { // the row of the rehearsal is open then, and says what to do
+		return Row{Name: row.Name, State: NeverRun, Detail: "no rehearsal has found a backup; " + row.Detail, Ignored: true}
+	}
 	return row
+}
+
+// hasSeenBackup reports whether the rehearsal that decides has found a backup of the plan.
+func (s *Status) hasSeenBackup() bool {
+	run := s.Rehearsal.run
+	if s.plan.Backups.Path == "" || run == nil {
+		return false
+	}
+	source := run.Rehearsal.Source
+	return run.Verdict() == harness.Held || source.SHA256 != "" || source.Taken != nil
 }
 
 // mayLackStarterJob reports whether the job that init has written may exist only in the cluster's directory, or may not work.
