@@ -42,8 +42,8 @@ const (
 	clientgo = "k8s.io/client-go"
 )
 
-// shared are the packages that every other may import, because they only format or match text.
-var shared = []string{"ours/harness/internal/runbook/location", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
+// shared are the packages that every other may import, because they only read, format or match text.
+var shared = []string{"ours/harness/internal/system/wholefile", "ours/harness/internal/runbook/location", "ours/harness/text/hint", "ours/harness/text/lazyregexp", "ours/harness/text/words", "ours/harness/text/yamlfile", "github.com/dustin/go-humanize", "mvdan.cc/sh/v3/syntax", "mvdan.cc/sh/v3/fileutil"}
 
 // reader is the one reader of shell commands, with its library.
 var reader = []string{"ours/harness/internal/runbook/shellscan", "mvdan.cc/sh/v3/expand", "mvdan.cc/sh/v3/pattern"}

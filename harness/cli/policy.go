@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,6 +26,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -347,7 +347,7 @@ func (a *app) showSweep(o *policyOptions, r policy.Result) error {
 func (o *policyOptions) sweepPage(w io.Writer, r policy.Result) error {
 	var worst *reports.Report
 	if run, ok := render.WorstRun(r); ok {
-		text, err := os.ReadFile(filepath.Join(run.Directory, "report.json"))
+		text, err := wholefile.Read(filepath.Join(run.Directory, "report.json"))
 		if err == nil {
 			worst = new(reports.Report)
 			*worst, err = reports.Decode(bytes.NewReader(text))

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -184,7 +184,7 @@ func (pf planFlags) read(p policy.Plan, stored *policy.Result, flags *pflag.Flag
 	}
 	switch {
 	case pf.file != "":
-		text, err := os.ReadFile(pf.file)
+		text, err := wholefile.Read(pf.file)
 		if err != nil {
 			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "pass a YAML file with the sections policy and sweep, or use only flags")
 		}

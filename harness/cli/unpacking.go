@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/snapshot"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
 
@@ -48,7 +49,7 @@ func defaultAgeIdentity() string {
 	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
 		return ""
 	}
-	text, _ := os.ReadFile(file) // an unreadable file has no key
+	text, _ := wholefile.Read(file) // an unreadable file has no key
 	if _, err := age.ParseIdentities(bytes.NewReader(text)); err != nil {
 		return ""
 	}

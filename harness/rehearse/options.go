@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -159,7 +160,7 @@ func newPlan(o Options) (plan, error) {
 	}
 
 	if o.TokenFile != "" {
-		text, err := os.ReadFile(o.TokenFile)
+		text, err := wholefile.Read(o.TokenFile)
 		parts := serverToken.FindSubmatch(text)
 		if err == nil && parts == nil {
 			err = fmt.Errorf("%s must contain exactly one line", o.TokenFile)

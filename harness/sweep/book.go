@@ -16,6 +16,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/runsdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -97,7 +98,7 @@ func Read(dir string) (policy.Result, error) {
 	if err != nil {
 		return policy.Result{}, fmt.Errorf("read the sweep in %s: %w", dir, err)
 	}
-	text, err := os.ReadFile(filepath.Join(dir, RunsFile))
+	text, err := wholefile.Read(filepath.Join(dir, RunsFile))
 	if err != nil {
 		return policy.Result{}, fmt.Errorf("read the sweep in %s: %w", dir, err)
 	}
@@ -121,7 +122,7 @@ func withStoredRTO(assembled, stored policy.Result) policy.Result {
 }
 
 func readResult(dir string) (policy.Result, error) {
-	text, err := os.ReadFile(filepath.Join(dir, ResultFile))
+	text, err := wholefile.Read(filepath.Join(dir, ResultFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		return policy.Result{}, hint.Add(fmt.Errorf("no sweep found: %w", err), "pass the output directory (--out) of firedrill policy")
 	}
@@ -156,7 +157,7 @@ func open(dir string, flags int) (*Book, error) {
 
 // loadRuns loads the stored runs, and removes an incomplete last line that an interrupted sweep left behind.
 func (b *Book) loadRuns() error {
-	text, err := os.ReadFile(b.log.Name())
+	text, err := wholefile.Read(b.log.Name())
 	if err != nil {
 		return err
 	}

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"sync"
 	"time"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 const (
@@ -91,7 +92,7 @@ func (s *Server) reportPage(w http.ResponseWriter, r *http.Request) {
 		s.say(w, r, http.StatusNotFound, "there is no report yet\nhint: the dashboard links to the report when the game day is over")
 		return
 	}
-	page, err := os.ReadFile(path)
+	page, err := wholefile.Read(path)
 	if err != nil {
 		s.say(w, r, http.StatusInternalServerError, fmt.Sprintf("read the report: %v", err))
 		return

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
 )
@@ -29,7 +29,7 @@ func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 		return fmt.Sprintf("%x", sha256.Sum256([]byte(name))), nil, nil
 	}
 
-	dockerfile, _ := os.ReadFile(filepath.Join(name, "Dockerfile")) // it need not exist, and List reports any other error
+	dockerfile, _ := wholefile.Read(filepath.Join(name, "Dockerfile")) // it need not exist, and List reports any other error
 	buildReadsFiles := copiesFromContext.Match(dockerfile)
 	isUnused := func(dir userdir.Copy, file string) bool {
 		if !strings.Contains(file, "/") {
@@ -56,7 +56,7 @@ func Checksums(cache *memo.Cache, name string) (string, userdir.Sums, error) {
 
 	text, err := dir.Read(settingsFile)
 	if err != nil { // it may be a link that List omits
-		text, err = os.ReadFile(filepath.Join(name, settingsFile))
+		text, err = wholefile.Read(filepath.Join(name, settingsFile))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", nil, err

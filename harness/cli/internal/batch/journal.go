@@ -17,6 +17,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -285,7 +286,7 @@ func LastCommand(dir string, judge func(dir string) (reports.Report, error), say
 func readJournal(dir string) (*journalContent, error) {
 	var content journalContent
 	file := filepath.Join(dir, journalFile)
-	text, err := os.ReadFile(file)
+	text, err := wholefile.Read(file)
 	if err == nil {
 		err = json.Unmarshal(text, &content)
 	}

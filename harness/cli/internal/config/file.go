@@ -14,6 +14,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/harness/text/yamlfile"
@@ -34,7 +35,7 @@ func (all settings) readFile(c *cobra.Command) error {
 	if _, err := os.Stat(path); err != nil && !named { // there is none, or HOME is another user's
 		return nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err != nil {
 		return hint.Add(fmt.Errorf("read the configuration file: %w", err), "%s sets the path of this file", FileVariable)
 	}

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -60,7 +61,7 @@ func (f File) Read() ([]byte, error) {
 	if err != nil || t.info == nil {
 		return nil, f.named(err)
 	}
-	text, err := os.ReadFile(t.path)
+	text, err := wholefile.Read(t.path)
 	return text, f.named(err)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -73,7 +74,7 @@ func SaveDiff(dir string, r Diff) error {
 // LoadDiff reads the result that SaveDiff wrote to dir. If the file does not exist, the error matches fs.ErrNotExist.
 func LoadDiff(dir string) (Diff, error) {
 	name := filepath.Join(dir, DiffFile)
-	text, err := os.ReadFile(name)
+	text, err := wholefile.Read(name)
 	if err != nil {
 		return Diff{}, err
 	}

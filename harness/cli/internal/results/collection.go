@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -217,7 +218,7 @@ func (c *Collection) readDrill(f foundFile, summary *reports.Report) ([]*Run, er
 }
 
 func readReport(dir string) (reports.Report, error) {
-	text, err := os.ReadFile(filepath.Join(dir, Report))
+	text, err := wholefile.Read(filepath.Join(dir, Report))
 	if err != nil {
 		return reports.Report{}, err
 	}

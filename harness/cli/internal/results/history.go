@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -74,7 +75,7 @@ func (e historyEntry) appendTo(dir string) error {
 
 // readHistory returns the entries of a file, and the numbers of its damaged lines.
 func readHistory(file string) (entries []historyEntry, damaged []int, err error) {
-	text, err := os.ReadFile(file)
+	text, err := wholefile.Read(file)
 	for i, line := range slices.Collect(bytes.Lines(text)) {
 		var e historyEntry
 		if json.Unmarshal(line, &e) == nil && (e.Drill != nil || e.Rehearsal != nil) {

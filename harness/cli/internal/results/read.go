@@ -15,6 +15,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
@@ -136,7 +137,7 @@ func readFile(stdin io.Reader, path string) ([]byte, error) {
 	dir := filepath.Dir(path)
 	switch name := filepath.Base(path); {
 	case path == "-":
-		return io.ReadAll(stdin)
+		return wholefile.ReadAll(stdin)
 	case name == Timeline:
 		return nil, nil
 	case name == Sweep && exists(filepath.Join(dir, sweep.RunsFile)): // RunsFile also covers an unfinished sweep
@@ -146,7 +147,7 @@ func readFile(stdin io.Reader, path string) ([]byte, error) {
 		}
 		return json.Marshal(result)
 	}
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, errors.Unwrap(err))
 	}
@@ -166,6 +167,9 @@ func readBucket(ctx context.Context, location string) (files []File, err error) 
 	for _, o := range objects {
 		if filepath.Ext(o.Name) != ".json" {
 			continue
+		}
+		if o.Bytes > wholefile.MaxBytes {
+			return nil, fmt.Errorf("%s in %s: %w", o.Name, location, wholefile.ErrTooLarge)
 		}
 		var text bytes.Buffer
 		if _, err := s.Get(ctx, o.Name, &text); err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -16,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -244,6 +244,6 @@ func (r *review) dockerfileNames(program string) bool {
 	if r.cluster.BuildDir == "" {
 		return false
 	}
-	text, _ := os.ReadFile(filepath.Join(r.cluster.BuildDir, "Dockerfile")) // the build reports an error
+	text, _ := wholefile.Read(filepath.Join(r.cluster.BuildDir, "Dockerfile")) // the build reports an error
 	return lazyregexp.New(`(?m)^[^#\n]*\b` + regexp.QuoteMeta(program) + `\b`).Match(text)
 }

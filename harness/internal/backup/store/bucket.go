@@ -12,7 +12,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -104,7 +104,7 @@ func (b *bucket) connect(ctx context.Context, o Options) error {
 		tls := b.transport.TLSClientConfig
 		system, _ := x509.SystemCertPool() // keep trusting the system CAs, because the bundle may be meant for another server
 		tls.RootCAs = cmp.Or(tls.RootCAs, system, x509.NewCertPool())
-		if bundle, err := os.ReadFile(path); !tls.RootCAs.AppendCertsFromPEM(bundle) && secure {
+		if bundle, err := wholefile.Read(path); !tls.RootCAs.AppendCertsFromPEM(bundle) && secure {
 			if err == nil {
 				err = errors.New("it has no PEM certificate")
 			}

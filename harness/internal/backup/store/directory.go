@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -101,7 +102,7 @@ func (d *directory) put(ctx context.Context, name string, size int64, create fun
 func (d *directory) publish(a attempt, draft, name string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	old, missing := d.root.ReadFile(name + sumSuffix)
+	old, missing := d.readSumFile(name)
 	if err := d.root.Rename(draft+sumSuffix, name+sumSuffix); err != nil {
 		return a.failed(err)
 	}
@@ -215,12 +216,21 @@ func (d *directory) Look(ctx context.Context, name string) (Object, error) {
 	return o, err
 }
 
+func (d *directory) readSumFile(name string) ([]byte, error) {
+	file, err := d.root.Open(name + sumSuffix)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return wholefile.ReadAll(file)
+}
+
 // look describes an object. Its SHA256 comes from the checksum file, and is "" if that file is missing or invalid.
 func (d *directory) look(a attempt, name string) (o Object, hasSumFile bool, err error) {
 	if o, err = d.stat(name); err != nil {
 		return Object{}, false, wrapNotFound(a.failed(err), gone)
 	}
-	text, err := d.root.ReadFile(name + sumSuffix)
+	text, err := d.readSumFile(name)
 	hasSumFile = err == nil
 	if errors.Is(err, fs.ErrNotExist) {
 		_, err = d.stat(name) // a concurrent Remove deletes the object before its checksum file

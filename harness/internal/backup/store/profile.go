@@ -11,6 +11,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 	"gopkg.in/ini.v1"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -68,7 +69,7 @@ func (p profile) named(ctx context.Context, name string) profile {
 
 // nestedS3 returns the settings below a profile's "s3 =". Its error quotes no line, because that may hold a secret.
 func nestedS3(configFile, name string) (*ini.Section, error) {
-	text, _ := os.ReadFile(configFile) // the SDK also ignores an unreadable file
+	text, _ := wholefile.Read(configFile) // the SDK also ignores an unreadable file
 	file, err := ini.LoadSources(ini.LoadOptions{AllowPythonMultilineValues: true, IgnoreContinuation: true}, text)
 	if err == nil {
 		nested := cmp.Or(file.Section("profile " + name).KeysHash()["s3"], file.Section(name).KeysHash()["s3"])

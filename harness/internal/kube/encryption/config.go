@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -16,6 +15,7 @@ import (
 	"sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
@@ -49,7 +49,7 @@ type provider struct {
 // Read reads an EncryptionConfiguration, and refuses one that the API server would refuse. Its errors never quote a secret.
 func Read(path string) (*Config, error) {
 	c := &Config{path: path, servers: map[string]bool{}, identity: map[schema.GroupResource]bool{}}
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err == nil {
 		err = c.parse(text)
 	}

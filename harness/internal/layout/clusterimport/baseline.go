@@ -9,11 +9,11 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -112,7 +112,7 @@ func (b baseline) encode() ([]byte, error) {
 // readBaseline returns the zero value for a directory that has no baseline.
 func readBaseline(dir string) (b baseline, err error) {
 	name := filepath.Join(dir, layout.BaselineFile)
-	text, err := os.ReadFile(name)
+	text, err := wholefile.Read(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return b, nil
 	}

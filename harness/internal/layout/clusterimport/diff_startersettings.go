@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -84,7 +84,7 @@ func (c *comparison) plannedSettings() jobSettings {
 		return nil
 	}
 	var settings jobSettings
-	text, err := os.ReadFile(name)
+	text, err := wholefile.Read(name)
 	if err == nil {
 		settings, err = parseJobSettings(string(text))
 	}

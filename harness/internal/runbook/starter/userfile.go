@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // userFile is a file of the user's, as it was before an update.
@@ -40,7 +41,7 @@ func readUserFile(path string) (userFile, error) {
 		return userFile{}, err
 	}
 
-	content, err := os.ReadFile(target)
+	content, err := wholefile.Read(target)
 	text := strings.ReplaceAll(string(content), "\r\n", "\n")
 	return userFile{path: target, exists: true, mode: info.Mode().Perm(), content: string(content), text: text, stamp: stampOf(text)}, err
 }

@@ -13,13 +13,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // The limits of a copy. Directories and omitted files count as files.
 const (
-	MaxBytes = 256 << 20
+	MaxBytes = wholefile.MaxBytes
 	MaxFiles = 10_000
 )
 

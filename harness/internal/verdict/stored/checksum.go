@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"fmt"
 	"hash/crc32"
-	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // checksumFile holds a checksum for each line of evidence.json, in the same order. A flipped bit usually leaves valid JSON with
@@ -27,7 +28,7 @@ func checksums(text []byte) []byte {
 // verify compares the evidence with its checksums. The error names the first line that has changed.
 func verify(dir string, text []byte) error {
 	path := filepath.Join(dir, checksumFile)
-	stored, err := os.ReadFile(path)
+	stored, err := wholefile.Read(path)
 	if err != nil {
 		return fmt.Errorf("read the evidence's checksums: %w", err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/check"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/settings"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/ledger"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -194,7 +195,7 @@ func changedSettings(ev *harness.Evidence) []harness.Change {
 
 func readEvidence(dir string) (*harness.Evidence, error) {
 	path := filepath.Join(dir, evidenceFile)
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the evidence: %w", err), "pass the directory of one drill, such as firedrill-runs/latest")
 	}

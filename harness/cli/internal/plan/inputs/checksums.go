@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -24,6 +23,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -224,7 +224,7 @@ func (r Run) comparedValues(o option.Option) []string {
 		name, _, _ := strings.Cut(values[0], ":")
 		return []string{name}
 	case o.Name == "verify" && strings.Contains(values[0], "/"):
-		program, _ := os.ReadFile(values[0]) // the rehearsal reports a missing program
+		program, _ := wholefile.Read(values[0]) // the rehearsal reports a missing program
 		return []string{r.Plan.Relative(setting, values[0]), string(program)}
 	case o.Is(option.Path):
 		for i, path := range values {

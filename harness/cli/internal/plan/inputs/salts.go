@@ -20,6 +20,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/drill"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir/memo"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
@@ -76,7 +77,7 @@ func (s *Sources) repeatsVariable() bool {
 
 	repeats := func(text string) bool { return secrets.MaskValues(text, given) != text }
 	return slices.ContainsFunc(s.values, repeats) || slices.ContainsFunc(s.Paths(), func(path string) bool {
-		text, _ := os.ReadFile(path) // an unreadable file has no checksum
+		text, _ := wholefile.Read(path) // an unreadable file has no checksum
 		return repeats(string(text))
 	})
 }

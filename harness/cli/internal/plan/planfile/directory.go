@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/repository"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -64,7 +65,7 @@ func (d *Directory) missingWorkflow(cluster string) (map[string][]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if existing, _ := os.ReadFile(filepath.Join(d.path, name)); bytes.Equal(existing, content) {
+	if existing, _ := wholefile.Read(filepath.Join(d.path, name)); bytes.Equal(existing, content) {
 		return map[string][]byte{}, nil
 	}
 	return map[string][]byte{name: content}, nil

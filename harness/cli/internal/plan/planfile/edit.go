@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // ReplaceValue changes a disaster's key in the plan's file, and keeps every other byte. The key must have one word as its value,
@@ -21,7 +22,7 @@ func (p Plan) ReplaceValue(d Disaster, key, value string) error {
 	if err != nil {
 		return err
 	}
-	content, err := os.ReadFile(name)
+	content, err := wholefile.Read(name)
 	if err != nil {
 		return err
 	}

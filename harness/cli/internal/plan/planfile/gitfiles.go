@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // The files for Git lie in the directories that they are about. There, they override the patterns of parent directories and of
@@ -65,7 +67,7 @@ func (d *Directory) ProtectCluster(cluster string) (changed []string, err error)
 
 // appendOnce adds lines to a file, which may be missing, unless it has the marker. It returns the file if it has changed it.
 func appendOnce(name, marker, lines string) (changed []string, err error) {
-	old, err := os.ReadFile(name)
+	old, err := wholefile.Read(name)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -54,7 +55,7 @@ func (u *Update) read(name string) (existingFile, error) {
 	}
 	u.Files = append(u.Files, path)
 
-	content, err := os.ReadFile(path)
+	content, err := wholefile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return existingFile{path: path}, nil
 	}
@@ -141,7 +142,7 @@ func (u *Update) checkOtherWorkflows(own string) {
 		if path == own || !slices.Contains([]string{".yml", ".yaml"}, filepath.Ext(path)) {
 			continue
 		}
-		if text, err := os.ReadFile(path); err == nil && archivesBackups(string(text)) {
+		if text, err := wholefile.Read(path); err == nil && archivesBackups(string(text)) {
 			u.Warnings = append(u.Warnings, path+" "+archivedBackups+"; copy the step \"Archive the evidence\" from a workflow of `firedrill init`")
 		}
 	}

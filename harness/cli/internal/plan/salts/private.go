@@ -11,6 +11,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/planfile"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/files"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // Private is the salt of this user on this machine. It is in no result and in no repository.
@@ -36,7 +37,7 @@ func ReadPrivate(file string) (Private, error) {
 	if file == "" {
 		return ofProcess(), errors.New("there is no home directory")
 	}
-	text, err := os.ReadFile(file)
+	text, err := wholefile.Read(file)
 	if err != nil {
 		return ofProcess(), err
 	}

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -31,6 +30,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -145,7 +145,7 @@ func readKeys(path string) ([]age.Identity, error) {
 	if err := secretpath.Check("age-identity", path); err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
