@@ -210,6 +210,10 @@ func (o *policyOptions) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !r.Finished && r.Firedrill != version() { // its drills may have measured differently
+		return nil, hint.Add(fmt.Errorf("the sweep in %s cannot be resumed, because firedrill %s began it, and this is %s", o.resume, r.Firedrill, version()),
+			"start a new sweep, or resume it with that version; firedrill check %s shows its runs", words.Quote(o.resume))
+	}
 	if !config.Given(flags.Lookup("runtime")) {
 		o.hosts.Runtime = r.Runtime
 	}

@@ -67,6 +67,8 @@ func newPlanFlags() planFlags {
 		{flag: "disaster", kind: "name", usage: "disaster to recover from: data-lost or quorum-lost (default: data-lost, or set by the plan)"},
 		{flag: "victim", kind: "stringArray", repeated: true, usage: "inject the fault on these `hosts`; " +
 			"\"each\" measures only the first choice of hosts (default: set by the disaster)"},
+		{flag: "replacement", kind: "kind", usage: "what becomes of a lost host: " + strings.Join(replacementNames(), ", ") +
+			" (default: the plan's first, or as in cluster.yaml, or else prepared)"},
 	}
 	run := (&app{scenarios: func() []harness.Scenario { return nil }}).flagsOfRun(&runOptions{}).Flags()
 	for _, o := range option.All() {

@@ -51,9 +51,6 @@ func (a *app) applyPolicyPlan(c *cobra.Command, o *policyOptions, stored *policy
 	if stored != nil {
 		return a.applyPlan(c, settings.Matching(isNotStored))
 	}
-	if replacement, isSet := d.Settings["replacement"]; isSet {
-		a.console.Say("warning: policy ignores the replacement in %s, and uses the one in cluster.yaml, or else prepared machines", replacement.Place)
-	}
 	if settings.Value("cluster") == "" && !flags.Changed("cluster") {
 		return errNoCluster
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/console"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/hardware"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -161,7 +160,7 @@ func TestResumedSweepGetsItsValuesFromThePolicyFile(t *testing.T) {
 }
 
 // The release 39e6cf1 ran one of three drills, with --env CUSTOMER=marmalade --env TICKET=4711 --input periwinkle.
-func TestReleasedSweepIsResumedWithItsValuesAndPrintedWithout(t *testing.T) {
+func TestReleasedSweepIsNotResumedAndIsPrintedWithoutItsValues(t *testing.T) {
 	archive, err := zip.OpenReader("testdata/released/39e6cf1-sweep-with-values.zip")
 	if err != nil {
 		t.Fatal(err)
@@ -175,31 +174,30 @@ func TestReleasedSweepIsResumedWithItsValuesAndPrintedWithout(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// A sweep is resumed only on its own machine.
+	before := fileText(t, "sweep/sweep.json")
+	th.expect(t, "--resume sweep", exitBroke, "cannot be resumed", "39e6cf142938 began it")
+	th.code = 0
+	if code := th.execute(t.Context(), "check", "sweep"); code != exitInconclusive || fileText(t, "sweep/sweep.json") != before {
+		t.Errorf("got exit %d from check, want 2 and an unchanged sweep: %s", code, &th.stderr)
+	}
+
+	// The same sweep, had it been planned with one run.
 	released := stored(t, "sweep")
-	released.Machine = hardware.This("")
+	released.Sweep.Runs = 1
 	var text strings.Builder
 	if err := released.Encode(&text); err != nil {
 		t.Fatal(err)
 	}
 	th.write(t, "sweep/sweep.json", text.String())
-	th.report = func(_ int, r *reports.Report) error {
-		r.Phases.Recovered = 1 // so that the page shows the released drill as the worst
-		return nil
-	}
 
 	th.expect(t, "--resume sweep --dry-run", exitHeld, "CUSTOMER=*** TICKET=***")
 	th.expect(t, "--resume sweep --env CUSTOMER=springfield --input yes", exitBroke, "--env CUSTOMER has a different value", "--input has different lines")
-	th.expect(t, "--resume sweep"+everyFile, exitHeld, "3 of 3 drills", "39e6cf142938 and resumed by")
-	th.expectRunbookGot(t, "CUSTOMER=marmalade TICKET=4711")
-	if got, want := fileText(t, "out/s.md"), "39e6cf142938, "; !strings.Contains(got, want) {
-		t.Errorf("got\n%s\nwant both versions of firedrill: %q", got, want)
-	}
+	th.expect(t, "--resume sweep"+everyFile, exitInconclusive, "too few runs")
 	if got, want := fileText(t, "out/s.html"), "restore for ***, approved by ***"; !strings.Contains(got, want) {
 		t.Errorf("got a page without %q, want the steps of the released drill", want)
 	}
 
-	th.expect(t, "--resume sweep --json", exitHeld, `"TICKET=***"`, `39e6cf142938, `+version())
+	th.expect(t, "--resume sweep --json", exitInconclusive, `"TICKET=***"`)
 	if got, want := stored(t, "sweep").Sweep.Runbook.Env, released.Sweep.Runbook.Env; !slices.Equal(got, want) {
 		t.Errorf("got the stored variables %q, want them unchanged: %q", got, want)
 	}

@@ -24,7 +24,7 @@ func TestReadyNeedsASweepOfOneVersion(t *testing.T) {
 	s.call("status", exitInconclusive, "1 of 1", "restore time never run")
 }
 
-func TestReadyNeedsASweepWithoutSlowBackups(t *testing.T) {
+func TestReadyNeedsASweepWithReliableTimes(t *testing.T) {
 	s := newReadyApp(t)
 	s.edit("24h", "24h, sizes: [1MiB]")
 	s.report = func(_ int, r *reports.Report) error {
@@ -35,7 +35,8 @@ func TestReadyNeedsASweepWithoutSlowBackups(t *testing.T) {
 	s.call("policy", exitInconclusive)
 	s.call("status", exitInconclusive, "restore time inconclusive")
 	s.edit("rpo: 25h", "rpo: 27h")
-	s.call("status", exitHeld)
+	s.call("policy --out firedrill-runs/relaxed", exitInconclusive)
+	s.call("status", exitInconclusive, "restore time inconclusive", "too few runs")
 }
 
 func TestReadyWithEmptyDirectories(t *testing.T) {

@@ -29,7 +29,7 @@ var changedValues = map[string]string{
 	"base-image": "x", "no-user-namespace": "true", "etcd-version": "3.5.21", "image": "x", "etcd-bin": "x", "members": "5",
 	"etcd-arg": "--snapshot-count=9", "preload-keys": "9", "preload-from": "sample-backup.db", "writers": "9", "rate": "9", "value-size": "99",
 	"maintenance": "9s", "kubernetes": "true", "kubernetes-bin": "x", "kubernetes-version": "1.33.1",
-	"retention-count": "9", "retention-age": "99h", "value-sizes": "99", "disaster": "quorum-lost",
+	"retention-count": "9", "retention-age": "99h", "value-sizes": "99", "disaster": "quorum-lost", "replacement": "booted",
 	"s3-endpoint": "http://127.0.0.1:9", "verify": "./x", "pick": "random", "max-unpacked": "9GiB",
 	"user": "x", "encryption-config": "x", "token-file": "x",
 }

@@ -351,8 +351,10 @@ func TestReadyNeedsARestoreOfThePlansSize(t *testing.T) {
 	s.call("test", exitHeld)
 	s.call("status", exitInconclusive, "restore time: runbooks/restore.conf")
 	s.call("policy --repeat 1 --out firedrill-runs/4", exitInconclusive)
-	s.call("status", exitHeld, "assumed: the restore time of 1 run is typical", "assumes a backup every 24 h")
-	s.expectRecord("Open 0", "closed, because its measurements meet")
+	s.call("status", exitInconclusive, "restore time inconclusive", "too few runs", "next: firedrill policy")
+	s.call("policy --out firedrill-runs/5", exitHeld)
+	s.call("status", exitHeld, "assumes a backup every 24 h")
+	s.expectRecord("Open 0")
 }
 
 func TestCtrlCEndsReadyUntilTheRunIsRepeated(t *testing.T) {

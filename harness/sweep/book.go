@@ -66,8 +66,7 @@ func Begin(dir string, head policy.Result) (b *Book, err error) {
 }
 
 // Resume opens the directory of an existing sweep in order to continue it. head describes the current plan and environment. If
-// they differ from the stored ones, the error wraps ErrOtherPlan and lists the differences. To continue with another version of
-// firedrill, set head.Firedrill to the stored version, followed by ", " and the new version.
+// they differ from the stored ones, the error wraps ErrOtherPlan and lists the differences. The version of firedrill is one of them.
 func Resume(dir string, head policy.Result) (b *Book, err error) {
 	if b, err = open(dir, 0); err != nil {
 		return nil, fmt.Errorf("resume the sweep in %s: %w", dir, err)
@@ -85,11 +84,7 @@ func Resume(dir string, head policy.Result) (b *Book, err error) {
 		return b, hint.Add(fmt.Errorf("%w:\n  %s", ErrOtherPlan, strings.Join(lines, "\n  ")),
 			"resume with the original settings, or start a new sweep with --out DIR")
 	}
-	if err := b.loadRuns(); err != nil || head.Firedrill == b.head.Firedrill {
-		return b, err
-	}
-	b.head.Firedrill = head.Firedrill
-	return b, b.write(b.Result())
+	return b, b.loadRuns()
 }
 
 // Read reads the sweep in a directory, even while it runs.
@@ -250,9 +245,7 @@ func differences(is, was policy.Result) []string {
 	say("the image", is.Image, was.Image)
 	say("the directory of etcd's binaries", is.EtcdBin, was.EtcdBin)
 	say("the release of etcd", is.EtcdRelease, was.EtcdRelease)
-	if !strings.HasPrefix(is.Firedrill, was.Firedrill+", ") {
-		say("the version of firedrill", is.Firedrill, was.Firedrill)
-	}
+	say("the version of firedrill", is.Firedrill, was.Firedrill)
 	say("the processor", processor(is.Machine), processor(was.Machine))
 	if a, b := is.Machine.Memory, was.Machine.Memory; !isSimilarMemory(a, b) {
 		say("memory", gibibytes(a), gibibytes(b))

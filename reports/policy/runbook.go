@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/etcd-firedrill/firedrill/harness"
 )
 
 // Runbook is the user's own recovery, which a sweep runs in system containers. Its keys are flags of `firedrill run`.
@@ -13,6 +15,7 @@ type Runbook struct {
 	Cluster     string `json:"cluster,omitempty"`  // systemd, kubeadm or a directory
 	Disaster    string `json:"disaster,omitempty"` // "": data-lost
 	Victim      Words  `json:"victim,omitempty"`
+	Replacement string `json:"replacement,omitempty"` // "": as in the cluster's directory
 	Arg         Words  `json:"arg,omitempty"`
 	Input       Words  `json:"input,omitempty"`
 	Env         Words  `json:"env,omitempty"`
@@ -61,5 +64,7 @@ func (r Runbook) validate(wrong *Problems) {
 		wrong.say("sweep.runbook.cluster", "missing: expected systemd, kubeadm, or your cluster directory")
 	case !slices.Contains([]string{"", "data-lost", "quorum-lost"}, r.Disaster):
 		wrong.say("sweep.runbook.disaster", "%q: must be data-lost or quorum-lost, because a policy is tested by restoring a backup", r.Disaster)
+	case harness.Replacement(r.Replacement).Validate() != nil:
+		wrong.say("sweep.runbook.replacement", "%q: must be one of %v", r.Replacement, harness.Replacements())
 	}
 }

@@ -268,7 +268,7 @@ func planTime(b *strings.Builder, ms int64) {
 }
 
 func planLine(b *strings.Builder, name, value string) {
-	fmt.Fprintf(b, "    %-*s%s\n", planColumn-4, name, plainLine(value))
+	fmt.Fprintf(b, "    %-*s %s\n", planColumn-5, name, plainLine(value))
 }
 
 // plainLine returns text on one line, with hidden whitespace and control characters made visible.

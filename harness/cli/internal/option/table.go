@@ -11,7 +11,7 @@ var table = []Option{
 	{Name: "pending", Commands: Test, Traits: TypedOnly | NotRerun},
 	{Name: "surprise", Commands: GameDay, Usual: GameDay, Traits: TypedOnly | NotRerun},
 	{Name: "victim", Commands: Run | Test | GameDay | Policy, Usual: Run | GameDay, Plan: anywhere, Policy: "sweep.runbook.victim", Traits: NotRerun},
-	{Name: "replacement", Commands: Run | Test | GameDay, Plan: Disaster, Traits: TypedOnly | NotRerun},
+	{Name: "replacement", Commands: Run | Test | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.replacement", Traits: TypedOnly | NotRerun},
 	{Name: "seed", Commands: drilling | Policy, Usual: Chaos, Policy: "sweep.seed", Traits: OfSearch | MayBeEmpty | NotRerun},
 	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
 	{Name: "twice", Commands: Run | Test, Plan: anywhere, Traits: NotRerun},

@@ -55,11 +55,6 @@ func (s *Sweep) storedChecksums(today map[string]string) (map[string]string, err
 		return stored, nil
 	}
 
-	if planned := s.Stored.PlanInputs; planned != nil { // earlier releases stored only these, and the runbook's
-		stored[status.UsedFilesKey] = planned.Checksums[status.UsedFilesKey]
-		stored[status.ClusterKey] = planned.Checksums[status.ClusterKey]
-	}
-	stored[status.RunbookKey] = s.Stored.RunbookSHA256
 	maps.Copy(stored, s.Stored.Checksums)
 	maps.DeleteFunc(stored, func(_, checksum string) bool { return checksum == "" })
 	if slices.ContainsFunc(slices.Collect(maps.Values(stored)), s.Salts.IsForeign) {

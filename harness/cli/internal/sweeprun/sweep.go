@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -78,7 +77,7 @@ func (s *Sweep) Run(ctx context.Context, rt harness.Runtime, resume string) (_ *
 		return nil, err
 	}
 	book, err := open(s.Dir, policy.Result{
-		Firedrill: s.versions(), Started: time.Now().UTC(), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
+		Firedrill: s.Version, Started: time.Now().UTC(), Runtime: rt.Name(), Machine: hardware.This(hostsDir),
 		Image: s.Hosts.Image, EtcdBin: string(s.Hosts.EtcdBin), EtcdArgs: s.storedArguments("--etcd-arg"),
 		Policy: s.Plan.Policy, Sweep: s.StoredPlan().Sweep, Untried: s.Untried,
 		EtcdRelease: s.Hosts.Etcd.Version, RunbookSHA256: checksums[status.RunbookKey], OwnData: s.Snapshot.ownData(), LossSize: s.planned().LossSize,
@@ -123,21 +122,6 @@ func (s *Sweep) StoredPlan() policy.Plan {
 		plan.Sweep.Runbook.Input = s.Stored.Sweep.Runbook.Input
 	}
 	return plan
-}
-
-// versions lists the firedrill versions that have worked on the sweep, including the running version. It warns if the sweep is
-// resumed by a different version.
-func (s *Sweep) versions() string {
-	if s.Stored == nil {
-		return s.Version
-	}
-	stored := s.Stored.Firedrill
-	if slices.Contains(strings.Split(stored, ", "), s.Version) {
-		return stored
-	}
-	s.Console.Say("warning: this sweep was started by firedrill %s and resumed by %s; "+
-		"the result includes runs from both versions", harness.Printable(stored), s.Version)
-	return stored + ", " + s.Version
 }
 
 // say prints a progress line that later output does not overwrite.

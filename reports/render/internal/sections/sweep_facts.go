@@ -36,7 +36,7 @@ func sweepSettings(r policy.Result) []Fact {
 	s.addFact("policy", described)
 	s.addFact("parameters", joined(
 		Fact{"databases of", tried("sizes")}, Fact{"value sizes in bytes", tried("value_sizes")}, Fact{"members", tried("members")}, Fact{"procedures", tried("procedures")},
-		Fact{"the runbook", r.Sweep.Runbook.Name()}, Fact{"on the cluster", r.Sweep.Runbook.Cluster},
+		Fact{"the runbook", r.Sweep.Runbook.Name()}, Fact{"on the cluster", r.Sweep.Runbook.Cluster}, Fact{"replacement", r.Sweep.Runbook.Replacement},
 		Fact{"seeds from", tried("seed")}, Fact{"writers", tried("writers")},
 	))
 	s.addFact("traffic", trafficWords(r))

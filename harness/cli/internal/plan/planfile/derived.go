@@ -22,6 +22,9 @@ func (p Plan) SweepSettings(d Disaster) Settings {
 	if size, isSet := d.Settings["value-size"]; isSet {
 		settings["value-sizes"] = size
 	}
+	if kinds := settings.List("replacement"); len(kinds) > 1 { // a sweep measures one
+		settings["replacement"] = Setting{Values: kinds[:1], Place: settings["replacement"].Place}
+	}
 	if p.Policy.Value("sizes") != "" {
 		delete(settings, "preload-from")
 	}

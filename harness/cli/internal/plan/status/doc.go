@@ -2,7 +2,8 @@
 // record for auditors show the same Status. The package starts nothing and connects to nothing.
 //
 // The runbooks count as working only if none needs sudo or a program that cluster.yaml says the nodes lack. With an RPO, both the
-// backup job's interval and `policy.interval` must be shorter than it. The restore time of a few runs is assumed to be typical.
+// backup job's interval and `policy.interval` must be shorter than it. A sweep has the verdict that `policy`
+// gives it with the plan's limits.
 //
 // A changed limit needs a new run only if the stored result lacks the measurement. A change of `victim`, `replacement`,
 // `complication` or `twice` adds drills, and leaves the others current. These are not inputs: `decrypt-command`, the paths in

@@ -11,7 +11,6 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/results"
 	"github.com/etcd-firedrill/firedrill/harness/outage"
-	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
 )
@@ -92,11 +91,6 @@ func (p *Plan) assessSweep(run *results.Run) Row {
 	row := rowOf("", run)
 	row.State = stateOfVerdict[sweep.Verdict()]
 	row.Detail = firstReason(findingsOf(&sweep), sweep.Verdict(), false)
-	if row.State == Inconclusive && p.isMetByEachRun(sweep) {
-		row.State = Passed // too few runs for statistics, or a busy machine, do not make a restore faster
-		row.assumption = "the restore time of " + words.Count(len(sweep.RequestedRuns()), "run") + " is typical; the sweep was inconclusive"
-		row.Detail = "assumed to be typical"
-	}
 
 	figure := "no restore was measured"
 	for _, one := range sweep.RequestedRuns() {
@@ -139,20 +133,6 @@ func (p *Plan) withTargets(sweep policy.Result) policy.Result {
 		return sweep
 	}
 	return sweep.Assemble(sweep.Runs)
-}
-
-// isMetByEachRun reports whether all drills of a sweep passed, and none casts doubt on the RTO or the RPO.
-func (p *Plan) isMetByEachRun(sweep policy.Result) bool {
-	interval := time.Duration(sweep.Policy.Interval)
-	if schedule := sweep.BackupSchedule(); schedule != nil {
-		interval = duration(schedule.RarestInterval)
-	}
-	isInDoubt := func(run policy.Run) bool {
-		backup := duration(run.LongestBackup())
-		return run.Verdict != harness.Held || exceeds(max(interval, backup)+backup, p.RPO)
-	}
-	requested := sweep.RequestedRuns()
-	return len(requested) > 0 && len(sweep.Untried) == 0 && !slices.ContainsFunc(requested, p.missesRTO) && !slices.ContainsFunc(sweep.Runs, isInDoubt)
 }
 
 // missesRPO reports whether an interval between backups is too long. It must leave time for the backup itself.

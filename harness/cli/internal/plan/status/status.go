@@ -55,7 +55,6 @@ type Row struct {
 
 	run          *results.Run   // the run that determines the state, if any
 	repetitions  []*results.Run // the runs of its command with today's inputs, the newest first
-	assumption   string         // of a pass; it has its own line, because a long detail is cut
 	isCurrent    bool           // the run is a result for today's inputs
 	isForeign    bool           // the run's checksums have another machine's salt
 	lacksRestore bool           // the difference is that no drill restored a backup

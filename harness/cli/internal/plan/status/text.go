@@ -166,9 +166,6 @@ func (s *Status) notes() (notes []note) {
 	if s.assumedOfRestore != "" {
 		notes = append(notes, note{"assumed", s.assumedOfRestore})
 	}
-	if row := s.RestoreTime; row.State == Passed && row.assumption != "" {
-		notes = append(notes, note{"assumed", row.assumption})
-	}
 	return notes
 }
 
