@@ -6,7 +6,7 @@ mkdir /work
 cd /work
 
 firedrill runbook new etcd-snapshot-restore restore.sh
-firedrill run etcd-snapshot-restore --runbook ./restore.sh --allow-unsafe-runbook --rate 20 --writers 2 </dev/null
+firedrill run etcd-snapshot-restore --runbook ./restore.sh --allow-unsafe-runbook --rate 20 --writers 2 --keep-data </dev/null
 
 printf '%s\n' '#!/usr/bin/env sh' 'etcdctl member list | grep -c started' >verify.sh
 chmod +x verify.sh

@@ -57,6 +57,10 @@ func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
 	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "store and show all program output, even though it may contain secrets or the data of --preload-from")
 }
 
+func (o *drillFlags) addKeepData(f *pflag.FlagSet) {
+	f.BoolVar(&o.drill.KeepData, "keep-data", false, "store each drill's backups with its evidence, and its data directories unless it passes; they may contain secrets")
+}
+
 // addRealHosts adds the group of flags for system containers (--cluster).
 func (o *drillFlags) addRealHosts(c *cobra.Command) {
 	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
@@ -93,6 +97,7 @@ const outputGroup = "Output"
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 	f := flagGroup(c, outputGroup)
 	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report under this `directory`")
+	o.addKeepData(f)
 	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)

@@ -111,6 +111,7 @@ func (a *app) policyCommand() *cobra.Command {
 
 	flagGroup(c, "Output")
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
+	o.addKeepData(f)
 	o.results.Add(f, "report", "write the result as JSON to this `file`", func(w io.Writer, r policy.Result) error { return r.Encode(w) })
 	o.results.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
 	o.results.Add(f, "html", "write the result as an HTML report to this `file`", o.sweepPage)
@@ -143,7 +144,7 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 
 	newDir := filepath.Join(defaultRunsDir, time.Now().Format(batch.StampLayout)+"-policy-"+strings.ReplaceAll(plan.Policy.Name, " ", "-"))
 	s := sweeprun.Sweep{
-		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
+		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, KeepData: o.drill.KeepData, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run, Cache: a.cache,
 	}
 	if err := errors.Join(checkValues(plan.Sweep.Runbook, stored), s.CheckArguments()); err != nil {
@@ -313,6 +314,9 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 	}
 	if o.keep {
 		line = append(line, "--keep-backups")
+	}
+	if o.drill.KeepData {
+		line = append(line, "--keep-data")
 	}
 	return strings.Join(slices.Concat(line, o.unstoredWords()), " ")
 }

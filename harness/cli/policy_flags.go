@@ -45,7 +45,7 @@ func newPlanFlags() planFlags {
 		{flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, such as 30m (default: the schedule of the cluster's backup job)"},
 		{flag: "retention-count", kind: "n", usage: "keep the newest n snapshots (default: all)"},
 		{flag: "retention-age", kind: "duration", usage: "delete snapshots that are older than this, such as 72h (default: never)"},
-		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
+		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: a temporary directory)"},
 		{flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
 		{flag: "verify", kind: "method", usage: say("verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
 		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time that service may be down in a drill"},

@@ -124,7 +124,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.drill.Keep, "keep", false, "leave the cluster running after a single drill, and print how to log in to its hosts")
 
 	flagGroup(c, "Backups")
-	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: with the evidence)")
+	f.StringVar(&o.drill.Store, "store", "", "keep the drill's backups at this `location`: a directory or s3://BUCKET/PREFIX (default: a temporary directory)")
 	f.StringVar(&o.drill.S3Endpoint, "s3-endpoint", "", s3EndpointHelp)
 
 	o.addTraffic(c)

@@ -37,7 +37,7 @@ func TestAnUnreadableBackupIsNoFinding(t *testing.T) {
 				harness.Step{Name: "fetch", On: harness.Everyone, Do: harness.FetchBackup{To: "/root/x.db"}},
 			)
 			s.Backups.Every = 200 * time.Millisecond
-			report, err := r.run(t.Context(), t, s, drill.Options{})
+			report, err := r.run(t.Context(), t, s, drill.Options{KeepData: true})
 			if err == nil {
 				t.Fatalf("got %s: %+v, want an error", report.Verdict, report.Findings)
 			}

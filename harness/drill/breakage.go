@@ -69,7 +69,7 @@ func (d *drill) explainFailure(ctx context.Context, doing string, err error) err
 const (
 	etcdHint     = "the lines above are from etcd's log; check --etcd-arg, --etcd-version, --etcd-bin and --image"
 	obstacleHint = "if that unit or health check needs something that only your nodes have, change it in the cluster's directory"
-	diskHint     = "free some disk space, or move the evidence with --out DIR and the process runtime's hosts with TMPDIR"
+	diskHint     = "free some disk space, or move the evidence with --out DIR, and the backups and the process runtime's hosts with TMPDIR"
 )
 
 // boot creates the cluster.

@@ -19,10 +19,10 @@ const (
 	saveDeadline = 60 * time.Second
 )
 
-// saveData saves the members' data directories as hosts/<name>/data.tar, unless the drill passed. A failure is only a warning,
-// because the files do not affect the verdict. Private or large data is saved only with --keep.
+// saveData saves the members' data directories as hosts/<name>/data.tar, if the user has asked for them and the drill did not
+// pass. A failure is only a warning, because the files do not affect the verdict.
 func (d *drill) saveData(ctx context.Context, verdict harness.Verdict) {
-	if verdict == harness.Held || (d.opts.discardsData() && !d.opts.Keep) {
+	if verdict == harness.Held || !d.opts.KeepData {
 		return
 	}
 

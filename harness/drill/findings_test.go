@@ -2,6 +2,7 @@ package drill_test
 
 import (
 	"archive/tar"
+	"context"
 	"errors"
 	"io"
 	"io/fs"
@@ -63,7 +64,7 @@ func TestFailedStepIsRecordedAndDataAreSaved(t *testing.T) {
 	r := newRig(t)
 	s := stopped(onEveryone("give up", "echo going down; echo and why >&2; exit 3"))
 	s.Promises = []harness.Check{check.ProcedureCompleted{}}
-	report, err := r.run(t.Context(), t, s, drill.Options{})
+	report, err := r.run(t.Context(), t, s, drill.Options{KeepData: true})
 	if err != nil || report.Verdict != harness.Violated {
 		t.Fatalf("got %s, %v: %+v, want the verdict violated", report.Verdict, err, report.Findings)
 	}
@@ -74,6 +75,30 @@ func TestFailedStepIsRecordedAndDataAreSaved(t *testing.T) {
 	dataOf(t, r.latest(t), "m1")
 }
 
+// What is absent while the recovery runs is also absent after a kill.
+func TestEvidenceNeverHasBackupsOrDataDirectories(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	expectNoData := func(when string) {
+		for _, pattern := range []string{"backups", "on-its-way", "*.db", "hosts/*/*data.tar*"} {
+			if found, _ := filepath.Glob(filepath.Join(r.latest(t), pattern)); len(found) > 0 {
+				t.Errorf("got %q %s, want no data", found, when)
+			}
+		}
+	}
+	s := stopped(harness.Step{Name: "look", Do: act(func(context.Context, harness.Host) (harness.Output, error) {
+		expectNoData("during the recovery")
+		return harness.Output{}, nil
+	})}, onEveryone("give up", "exit 3"))
+	s.Backups.Every = 200 * time.Millisecond
+	s.Promises = []harness.Check{check.ProcedureCompleted{}}
+	report, err := r.run(t.Context(), t, s, drill.Options{PreloadKeys: 1})
+	if err != nil || report.Verdict != harness.Violated || len(report.Backups) == 0 {
+		t.Fatalf("got %s, %v and the backups %v, want a failed drill with a backup", report.Verdict, err, report.Backups)
+	}
+	expectNoData("at the end")
+}
+
 // A host that is off is the procedure's to deal with, and its data directory
 // cannot be saved: that is told, and no more.
 func TestStepOnAHostThatIsOffIsAFinding(t *testing.T) {
@@ -82,7 +107,7 @@ func TestStepOnAHostThatIsOffIsAFinding(t *testing.T) {
 	s := stopped()
 	s.Break = []harness.Fault{fault.PowerOff{Who: harness.Everyone}}
 	s.Promises = []harness.Check{check.ProcedureCompleted{}}
-	report, err := r.run(t.Context(), t, s, drill.Options{Patience: time.Second})
+	report, err := r.run(t.Context(), t, s, drill.Options{Patience: time.Second, KeepData: true})
 	if err != nil || report.Verdict != harness.Violated {
 		t.Fatalf("got %s, %v, want the verdict violated", report.Verdict, err)
 	}
@@ -136,7 +161,7 @@ func TestTheRunDirectoryIsPrivate(t *testing.T) {
 	r := newRig(t)
 	s := crash()
 	s.Backups.Every = 200 * time.Millisecond
-	r.held(t, s, drill.Options{PreloadKeys: 1})
+	r.held(t, s, drill.Options{PreloadKeys: 1, KeepData: true})
 	err := filepath.WalkDir(r.out, func(path string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err

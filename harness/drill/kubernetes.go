@@ -46,7 +46,7 @@ func (k *kubernetesApplication) start(ctx context.Context) error {
 
 	return wait.Within(ctx, d.site.Limit(kubernetesStarts), func(ctx context.Context) error {
 		k.observers, err = d.site.Provider.ControlPlane().StartKubernetes(ctx, kubernetes.Config{
-			Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.DataDir,
+			Programs: d.opts.KubernetesBin, ControllerManagerArgs: d.opts.ControllerManagerArgs, Dir: d.recorder.Dir,
 			Endpoints: site.Endpoints(d.site.Hosts.Targets()), CA: ca, Cert: cert, Key: key, TLS: d.site.Certificates.TLS,
 			Now: d.recorder.Now, Say: k.say, Broke: func(err error) { d.recorder.Broke("", k.withheld(err)) },
 		})

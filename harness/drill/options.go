@@ -116,6 +116,9 @@ type Options struct {
 	// When Hold returns, the resources that cannot outlive this process are released.
 	Keep bool
 	Hold func(ctx context.Context, report reports.Report, enter []string)
+	// KeepData stores the backups with the evidence, and the members' data directories too unless the drill passes. They are not
+	// filtered, and may contain secrets.
+	KeepData bool
 
 	// AwaitTurn and PassTurn let a batch start the hosts of one drill during the post-recovery tests of the one before. AwaitTurn
 	// is called before the fault, or before any host starts if the cluster may be large. It must return when the previous drill is

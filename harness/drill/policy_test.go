@@ -244,7 +244,7 @@ func TestADamagedBackupIsKeptUnverified(t *testing.T) {
 		newest = filepath.Base(found[len(found)-1])
 		return harness.Output{}, flipABit(found[len(found)-1])
 	})})
-	report := r.held(t, s, drill.Options{BackupUnverified: true})
+	report := r.held(t, s, drill.Options{BackupUnverified: true, KeepData: true})
 	for _, b := range report.Backups {
 		if b.Verify != 0 || (b.Name == newest) != strings.HasPrefix(b.Problem, "skipped") {
 			t.Errorf("got %+v, want no verification, and only the damaged %s skipped", b, newest)

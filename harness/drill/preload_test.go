@@ -178,7 +178,7 @@ func TestKeepLeavesHostsRunningUntilHoldReturns(t *testing.T) {
 	s.Backups.Every = 300 * time.Millisecond
 	holding := 0
 	report, err := drill.Run(t.Context(), r, s, drill.Options{
-		Out: r.out, PreloadFrom: path, Keep: true,
+		Out: r.out, PreloadFrom: path, Keep: true, KeepData: true,
 		Hold: func(_ context.Context, report reports.Report, enter []string) {
 			holding = len(r.processes(t))
 			if report.Verdict != harness.Violated || len(enter) != 1 || !strings.Contains(enter[0], r.base) {

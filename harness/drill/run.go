@@ -36,7 +36,7 @@ import (
 type drill struct {
 	site                  *site.Site
 	recorder              *record.Recorder
-	private               *privatedir.Dir // nil: the cluster's data may be stored in the run directory
+	private               *privatedir.Dir // has the recorder's DataDir
 	scenario              harness.Scenario
 	opts                  Options
 	plan                  plan
@@ -139,7 +139,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		report = reports.Report{}
 		err = record.WithholdInError(maskError(err, d.recorder.Passwords.Known), d.recorder.Output.Exits)
 		if diskspace.IsFullIn(err.Error()) { // match the text, because the error may quote the output of any program
-			err = hint.Default(err, d.diskFullHint())
+			err = hint.Default(err, diskHint)
 		}
 		if d.recorder.Dir != "" {
 			err = fmt.Errorf("drill %s of %s (evidence in %s): %w", d.recorder.ID, d.scenario.Name, d.recorder.Dir, err)
@@ -334,7 +334,9 @@ func (d *drill) close(kept bool, why error) error {
 		errs = append(errs, d.ledger.Close())
 	}
 	errs = append(errs, d.recorder.Close()...)
-	errs = append(errs, d.removeData(kept))
+	if d.private != nil {
+		errs = append(errs, d.private.Remove())
+	}
 
 	for _, err := range errs {
 		if err != nil && !errors.Is(why, err) { // do not repeat an error

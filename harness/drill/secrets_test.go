@@ -123,7 +123,7 @@ func TestSecretScanFindsAPlantedSecret(t *testing.T) {
 	const secret = "plantedPLANTEDplanted1234"
 	r := newRig(t)
 	step := harness.Step{Name: "plant", On: harness.Everyone, Do: harness.Script("echo " + secret + "; exit 1")}
-	report, err := r.run(t.Context(), t, stopped(step), drill.Options{})
+	report, err := r.run(t.Context(), t, stopped(step), drill.Options{KeepData: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,7 +193,7 @@ func TestOwnS3CredentialsAreRedacted(t *testing.T) {
 				}
 			}
 			var told []string
-			report, err := r.run(t.Context(), t, s, drill.Options{Progress: func(e harness.Event) { told = append(told, e.Text) }})
+			report, err := r.run(t.Context(), t, s, drill.Options{KeepData: true, Progress: func(e harness.Event) { told = append(told, e.Text) }})
 			if err != nil {
 				t.Fatal(err)
 			}

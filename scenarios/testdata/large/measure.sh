@@ -31,7 +31,7 @@ clean_up() {
         docker ps -aq --filter "label=firedrill.drill=$kept" | xargs -r docker rm -fv
         docker network ls -q --filter "label=firedrill.drill=$kept" | xargs -r docker network rm
     fi >/dev/null
-    rm -rf "$work/snapshot.db" "$results"/*/backups
+    rm -rf "$work/snapshot.db"
     if ((status == 0)); then rm -rf "$work"; else echo "$step failed: see $results" >&2; fi
 }
 trap clean_up EXIT

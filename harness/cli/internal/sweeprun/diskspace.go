@@ -95,11 +95,11 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 	}
 
 	disks := disks{}
-	dataDir := s.Dir
-	if s.Snapshot != nil {
-		dataDir = os.TempDir() // a drill keeps the user's data in a private directory there
+	dataDir := os.TempDir() // a drill keeps its backups in a private directory there
+	if s.KeepData {
+		dataDir = s.Dir
 	}
-	disks.need(dataDir, datasets, "the datasets")
+	disks.need(s.Dir, datasets, "the datasets")
 	store := s.Plan.Policy.Store
 	if store != "" {
 		disks.need(dataDir, 2*largest, "backups in transit")

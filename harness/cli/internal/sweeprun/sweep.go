@@ -31,6 +31,7 @@ type Sweep struct {
 	Hosts       runtimes.Options
 	EtcdArgs    []string
 	KeepBackups bool   // leave the drills' backups in the policy's store
+	KeepData    bool   // as in drill.Options
 	Version     string // firedrill's version
 	Dir         string
 	Stored      *policy.Result      // the sweep in Dir that is being resumed; nil for a new sweep

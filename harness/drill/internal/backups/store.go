@@ -20,7 +20,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/record"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/s3server"
 	"github.com/etcd-firedrill/firedrill/harness/internal/backup/store"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
@@ -28,7 +27,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// Store holds a drill's backups. It is the user's store, a directory in the recorder's DataDir, or a bucket on a temporary S3
+// Store holds a drill's backups. It is the user's store, the recorder's BackupsDir, or a bucket on a temporary S3
 // server. Hosts access it only through firedrill, so they need no credentials.
 type Store struct {
 	Dir     string        // the backup directory, if the drill uses its own plain files; otherwise ""
@@ -56,8 +55,8 @@ type ownServer struct {
 // else starts, so that an unreachable store is reported early.
 func (b *Backups) Open(ctx context.Context, location, endpoint string) (err error) {
 	s := b.Store
-	own := filepath.Join(b.recorder.DataDir, record.BackupsDir)
-	s.scratch = filepath.Join(b.recorder.DataDir, "on-its-way")
+	own := b.recorder.BackupsDir()
+	s.scratch = filepath.Join(filepath.Dir(own), "on-its-way")
 	if err := errors.Join(os.MkdirAll(own, 0o700), os.Mkdir(s.scratch, 0o700)); err != nil {
 		return fmt.Errorf("open the backup store: %w", err)
 	}

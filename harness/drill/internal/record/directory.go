@@ -15,8 +15,13 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// BackupsDir is the subdirectory of a run directory that holds locally stored backups.
-const BackupsDir = "backups"
+// BackupsDir returns the directory for locally stored backups.
+func (r *Recorder) BackupsDir() string {
+	if r.KeepsBackups {
+		return filepath.Join(r.Dir, "backups")
+	}
+	return filepath.Join(r.DataDir, "backups")
+}
 
 // The files of a run directory that are written as the drill goes on.
 const (
@@ -38,9 +43,6 @@ func NewDirectory(out, scenario string, now time.Time) (id, dir string, err erro
 	}
 	if err != nil {
 		return "", "", hint.Add(fmt.Errorf("create the run directory: %w", err), "pass --out DIR to store the evidence elsewhere")
-	}
-	if err := os.MkdirAll(filepath.Join(dir, BackupsDir), 0o700); err != nil {
-		return "", "", fmt.Errorf("create the backup directory: %w", err)
 	}
 	return id, dir, pointLatest(out, name, id)
 }

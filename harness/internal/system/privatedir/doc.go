@@ -1,4 +1,4 @@
-// Package privatedir gives a drill a directory for the files that contain a user's own data.
+// Package privatedir gives a drill a directory for the files that contain its cluster's data.
 //
 // The directory is under owner.DefaultBase, and never with the evidence, because people upload and commit evidence. It has its
 // own lock (see package owner), because on every runtime it must exist before the first host is created and after the last is

@@ -35,7 +35,7 @@ func Main(args []string) {
 func Create(drill string) (_ *Dir, err error) {
 	defer func() {
 		if err != nil {
-			err = fmt.Errorf("create a private directory for the snapshot's data: %w", err)
+			err = fmt.Errorf("create a private directory for the cluster's data: %w", err)
 		}
 	}()
 
@@ -77,7 +77,7 @@ func (d *Dir) CheckSpace(needed int64) error {
 func (d *Dir) Remove() error {
 	err := owner.RemoveTree(d.Path())
 	if err != nil {
-		err = hint.Add(fmt.Errorf("remove the snapshot's data: %w", err), "run firedrill clean")
+		err = hint.Add(fmt.Errorf("remove the cluster's data: %w", err), "run firedrill clean")
 	}
 	return errors.Join(err, d.owner.Release(err != nil))
 }
