@@ -59,6 +59,10 @@ func (o *drillFlags) addShowOutput(f *pflag.FlagSet) {
 	f.BoolVar(&o.drill.ShowOutput, "show-output", false, "store and show all program output, even though it may contain secrets or the data of --preload-from")
 }
 
+func (o *drillFlags) addKeepData(f *pflag.FlagSet) {
+	f.BoolVar(&o.drill.KeepData, "keep-data", false, "store each drill's backups with its evidence, and its data directories unless it passes; they may contain secrets")
+}
+
 // addRealHosts adds the group of flags for system containers (--cluster).
 func (o *drillFlags) addRealHosts(c *cobra.Command) {
 	f := flagGroup(c, "System containers, with systemd, ssh and sudo")
@@ -95,6 +99,7 @@ const outputGroup = "Output"
 func (a *app) addOutputFlags(c *cobra.Command, o *drillFlags) {
 	f := flagGroup(c, outputGroup)
 	f.StringVar(&o.drill.Out, "out", defaultRunsDir, "store each drill's evidence and report under this `directory`")
+	o.addKeepData(f)
 	addDrillFiles(f, &o.files)
 	a.console.AddFormatFlags(c)
 	a.verboseFlag(c)
@@ -150,6 +155,15 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		}
 	}()
 
+	journal := a.journal(o.drill.Out)
+	journal.Cluster = o.planCluster
+	if err := journal.Queue(jobs); err != nil {
+		return r, err
+	}
+	if len(jobs) > 0 { // their own attempts take the place of those for whole disasters
+		a.attempts.End()
+	}
+
 	if err := a.checkJobs(o, jobs); err != nil {
 		return r, err
 	}
@@ -161,14 +175,6 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 		return r, err
 	}
 
-	journal := a.journal(o.drill.Out)
-	journal.Cluster = o.planCluster
-	endWaiting := func() {}
-	if len(jobs) > 0 { // the first drill is under way, because a download or the engine may hang
-		if endWaiting, err = journal.Attempt(jobs[0]); err != nil {
-			return r, err
-		}
-	}
 	if err := o.files.Clear(); err != nil {
 		return r, err
 	}
@@ -188,7 +194,6 @@ func (a *app) newRunner(ctx context.Context, o *drillFlags, jobs []batch.Job) (r
 	if noImage != nil {
 		return r, noImage
 	}
-	endWaiting()
 	return batch.Runner{Journal: journal, Console: &a.console, Drill: a.run, Runtime: rt, Parallel: 1, Clean: o.hosts.cleanCommand()}, nil
 }
 

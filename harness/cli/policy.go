@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,6 +26,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/runtimes"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/usage"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/sweep"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -111,6 +111,7 @@ func (a *app) policyCommand() *cobra.Command {
 
 	flagGroup(c, "Output")
 	f.StringVar(&o.out, "out", "", "store the sweep in this `directory` (default: firedrill-runs/TIME-policy-NAME)")
+	o.addKeepData(f)
 	o.results.Add(f, "report", "write the result as JSON to this `file`", func(w io.Writer, r policy.Result) error { return r.Encode(w) })
 	o.results.AddText(f, "markdown", "write the result as Markdown to this `file`", render.SweepMarkdown)
 	o.results.Add(f, "html", "write the result as an HTML report to this `file`", o.sweepPage)
@@ -143,7 +144,7 @@ func (a *app) runPolicy(c *cobra.Command, o *policyOptions) error {
 
 	newDir := filepath.Join(defaultRunsDir, time.Now().Format(batch.StampLayout)+"-policy-"+strings.ReplaceAll(plan.Policy.Name, " ", "-"))
 	s := sweeprun.Sweep{
-		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, Version: version(),
+		Plan: plan, Snapshot: own, Hosts: o.hosts.Options, EtcdArgs: o.hosts.etcdArgs, KeepBackups: o.keep, KeepData: o.drill.KeepData, Version: version(),
 		Dir: cmp.Or(o.resume, o.out, newDir), Stored: stored, Console: &a.console, Validate: a.validate, Drill: a.run, Cache: a.cache,
 	}
 	if err := errors.Join(checkValues(plan.Sweep.Runbook, stored), s.CheckArguments()); err != nil {
@@ -210,6 +211,10 @@ func (o *policyOptions) stored(flags *pflag.FlagSet) (*policy.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !r.Finished && r.Firedrill != version() { // its drills may have measured differently
+		return nil, hint.Add(fmt.Errorf("the sweep in %s cannot be resumed, because firedrill %s began it, and this is %s", o.resume, r.Firedrill, version()),
+			"start a new sweep, or resume it with that version; firedrill check %s shows its runs", words.Quote(o.resume))
+	}
 	if !config.Given(flags.Lookup("runtime")) {
 		o.hosts.Runtime = r.Runtime
 	}
@@ -263,17 +268,16 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 
 // beginSweep records the attempt until the sweep's own files show that it is unfinished, and clears the output files. An
 // existing sweep may still be refused, so it keeps them until it is open.
-func (a *app) beginSweep(o *policyOptions, s *sweeprun.Sweep, journal *batch.Journal) (err error) {
-	end := func() {}
+func (a *app) beginSweep(o *policyOptions, s *sweeprun.Sweep, journal *batch.Journal) error {
 	s.Opened = func() error {
-		end()
+		a.attempts.End()
 		return o.results.Clear()
 	}
 	if exists(filepath.Join(s.Dir, sweep.ResultFile)) {
 		return nil
 	}
 	if journal != nil && s.PlanInputs != nil {
-		if end, err = (results.Goal{Row: results.RestoreTimeRow, Subject: s.PlanInputs.Subject}).Begin(journal.Dir, a.today()); err != nil {
+		if err := a.attempts.Begin(journal.Dir, a.today(), results.Goal{Row: results.RestoreTimeRow, Subject: s.PlanInputs.Subject}); err != nil {
 			return err
 		}
 	}
@@ -310,6 +314,9 @@ func (o *policyOptions) command(plan policy.Plan, runtime string) string {
 	}
 	if o.keep {
 		line = append(line, "--keep-backups")
+	}
+	if o.drill.KeepData {
+		line = append(line, "--keep-data")
 	}
 	return strings.Join(slices.Concat(line, o.unstoredWords()), " ")
 }
@@ -348,7 +355,7 @@ func (a *app) showSweep(o *policyOptions, r policy.Result) error {
 func (o *policyOptions) sweepPage(w io.Writer, r policy.Result) error {
 	var worst *reports.Report
 	if run, ok := render.WorstRun(r); ok {
-		text, err := os.ReadFile(filepath.Join(run.Directory, "report.json"))
+		text, err := wholefile.Read(filepath.Join(run.Directory, "report.json"))
 		if err == nil {
 			worst = new(reports.Report)
 			*worst, err = reports.Decode(bytes.NewReader(text))

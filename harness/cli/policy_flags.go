@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/config"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/option"
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/sweeprun"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports/policy"
@@ -45,7 +45,7 @@ func newPlanFlags() planFlags {
 		{flag: "interval", kind: "duration", usage: "time from the start of one snapshot to the start of the next, such as 30m (default: the schedule of the cluster's backup job)"},
 		{flag: "retention-count", kind: "n", usage: "keep the newest n snapshots (default: all)"},
 		{flag: "retention-age", kind: "duration", usage: "delete snapshots that are older than this, such as 72h (default: never)"},
-		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: with each drill's evidence)"},
+		{flag: "store", kind: "location", usage: "keep snapshots in a directory or s3://BUCKET/PREFIX (default: a temporary directory)"},
 		{flag: "s3-endpoint", kind: "url", usage: s3EndpointHelp},
 		{flag: "verify", kind: "method", usage: say("verify", "verify each new snapshot by this method: trailer (its checksum) or none")},
 		{flag: "rto", kind: "duration", usage: "recovery time objective: the longest time that service may be down in a drill"},
@@ -67,6 +67,8 @@ func newPlanFlags() planFlags {
 		{flag: "disaster", kind: "name", usage: "disaster to recover from: data-lost or quorum-lost (default: data-lost, or set by the plan)"},
 		{flag: "victim", kind: "stringArray", repeated: true, usage: "inject the fault on these `hosts`; " +
 			"\"each\" measures only the first choice of hosts (default: set by the disaster)"},
+		{flag: "replacement", kind: "kind", usage: "what becomes of a lost host: " + strings.Join(replacementNames(), ", ") +
+			" (default: the plan's first, or as in cluster.yaml, or else prepared)"},
 	}
 	run := (&app{scenarios: func() []harness.Scenario { return nil }}).flagsOfRun(&runOptions{}).Flags()
 	for _, o := range option.All() {
@@ -184,7 +186,7 @@ func (pf planFlags) read(p policy.Plan, stored *policy.Result, flags *pflag.Flag
 	}
 	switch {
 	case pf.file != "":
-		text, err := os.ReadFile(pf.file)
+		text, err := wholefile.Read(pf.file)
 		if err != nil {
 			return p, hint.Add(fmt.Errorf("read the policy: %w", err), "pass a YAML file with the sections policy and sweep, or use only flags")
 		}

@@ -11,7 +11,7 @@ var table = []Option{
 	{Name: "pending", Commands: Test, Traits: TypedOnly | NotRerun},
 	{Name: "surprise", Commands: GameDay, Usual: GameDay, Traits: TypedOnly | NotRerun},
 	{Name: "victim", Commands: Run | Test | GameDay | Policy, Usual: Run | GameDay, Plan: anywhere, Policy: "sweep.runbook.victim", Traits: NotRerun},
-	{Name: "replacement", Commands: Run | Test | GameDay, Plan: Disaster, Traits: TypedOnly | NotRerun},
+	{Name: "replacement", Commands: Run | Test | GameDay | Policy, Plan: Disaster, Policy: "sweep.runbook.replacement", Traits: TypedOnly | NotRerun},
 	{Name: "seed", Commands: drilling | Policy, Usual: Chaos, Policy: "sweep.seed", Traits: OfSearch | MayBeEmpty | NotRerun},
 	{Name: "repeat", Commands: Run | Test | Chaos | Policy, Usual: Chaos | Policy, Plan: PolicySection, Policy: "sweep.runs", Traits: MayBeEmpty | NotRerun | OfSweep, Neutral: "1"},
 	{Name: "twice", Commands: Run | Test, Plan: anywhere, Traits: NotRerun},
@@ -112,6 +112,7 @@ var table = []Option{
 	{Name: "json", Commands: starting | Doctor, Traits: TypedOnly | NotRerun},
 	{Name: "verbose", Commands: drilling | Policy | Rehearse, Usual: Run | Test, Traits: MayBeEmpty | NotRerun | NotProposed},
 	{Name: "quiet", Commands: Run | Test | Chaos | Policy | Rehearse, Traits: MayBeEmpty | NotRerun},
+	{Name: "keep-data", Commands: drilling | Policy, Traits: TypedOnly},
 	{Name: "show-output", Commands: Run | Test | Rehearse | Policy, Traits: TypedOnly},
 
 	// Game days.

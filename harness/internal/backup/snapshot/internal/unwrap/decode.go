@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -31,6 +30,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password/withhold"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/secretpath"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
@@ -145,7 +145,7 @@ func readKeys(path string) ([]age.Identity, error) {
 	if err := secretpath.Check("age-identity", path); err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("read the age identity file: %w", err), advice)
 	}
@@ -206,6 +206,7 @@ func (l *layer) openByCommand(in io.Reader) Identity {
 // withoutSecrets filters the errors of --decrypt-command, because age quotes a key that it got instead of a path.
 func withoutSecrets(printed string, argv []string) string {
 	filter := withhold.ForSecrets(time.Now())
+	filter.HideNumbers()
 	filter.Learn(password.WithoutSuspects(password.Mask(strings.Join(argv, " "))))
 	return filter.Text(printed)
 }
