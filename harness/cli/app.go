@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,11 +86,9 @@ func (a *app) execute(ctx context.Context, args []string) int {
 	}
 	root.PersistentPreRunE = func(c *cobra.Command, operands []string) error {
 		_, ofCommand, _ := root.Find(args) // it has found c before
-		err := config.CheckRepeated(c, ofCommand, a.console.Say)
-		if err == nil {
-			err = a.defaults(c, operands)
-		}
-		return errors.Join(err, a.recordAttempt(c, operands))
+		repeated := config.CheckRepeated(c, ofCommand, a.console.Say)
+		refused := a.defaults(c, operands) // even after an error, because the attempt needs --plan and --out
+		return errors.Join(cmp.Or(repeated, refused), a.recordAttempt(c, operands))
 	}
 	root.SetOut(a.console.Out)
 	root.SetErr(a.console.Err)

@@ -56,9 +56,11 @@ func goalsOfTest(c *cobra.Command, disasters []string, plan planfile.Plan) (dir 
 	return cmp.Or(flagValue(c, "out"), defaultRunsDir), goals
 }
 
+// goalsOfRehearsal takes any file in the directory of the plan's backups for the newest one, until chooseBackups has looked.
 func goalsOfRehearsal(_ *cobra.Command, args []string, plan planfile.Plan) (dir string, goals []results.Goal) {
 	backups := status.LocationOf(plan, planfile.Backups)
-	if backups.Path == "" || (len(args) > 0 && !plan.Top[planfile.Backups].Names(args[0])) {
+	isOfPlan := plan.Top[planfile.Backups].Names
+	if backups.Path == "" || (len(args) > 0 && !isOfPlan(args[0]) && !isOfPlan(filepath.Dir(args[0]))) {
 		return "", nil
 	}
 	return defaultRunsDir, []results.Goal{{Row: results.RehearsalRow, Subject: backups.Subject}}

@@ -48,6 +48,42 @@ func TestAVariableThatRehearseRefusesWithdrawsThePass(t *testing.T) {
 	s.call("status", exitInconclusive, "rehearsal missing")
 }
 
+func TestOnlyARehearsalOfTheNewestFileWithdrawsThePass(t *testing.T) {
+	s := newReadyApp(t)
+	writeInput(t, "backups/notes.txt", "not a backup")
+	for _, plan := range []string{"", " --plan firedrill.yaml"} {
+		s.call("rehearse backups/notes.txt --pick oldest"+plan, exitBroke)
+		s.call("status", exitHeld)
+	}
+
+	t.Setenv("FIREDRILL_RTO", "5m")
+	s.call("rehearse backups/newest.db --plan firedrill.yaml", exitBroke)
+	s.call("status", exitInconclusive, "rehearsal missing")
+}
+
+func TestAnAttemptIsRecordedWhereTheDefaultsPutTheResults(t *testing.T) {
+	for name, c := range map[string]struct{ line, variable, file string }{
+		"a repeated flag":       {"test --rto 1m --rto 2m", "elsewhere", ""},
+		"a file with bad YAML":  {"test", "elsewhere", "{"},
+		"a file with a bad key": {"test", "", "unknown: 1\ntest: {out: elsewhere}\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newReadyApp(t)
+			s.must(os.Rename(defaultRunsDir, "elsewhere"))
+			s.call("status elsewhere", exitHeld)
+
+			writeInput(t, "config.yaml", c.file)
+			t.Setenv("FIREDRILL_CONFIG", "config.yaml")
+			if c.variable != "" {
+				t.Setenv("FIREDRILL_OUT", c.variable)
+			}
+			s.call(c.line, exitBroke)
+			writeInput(t, "config.yaml", "")
+			s.call("status elsewhere", exitInconclusive, "0 of 1 drill")
+		})
+	}
+}
+
 func TestABrokenTestWithdrawsTheDrillsThatItWouldHaveRun(t *testing.T) {
 	s := newReadyApp(t)
 	writeInput(t, planfile.Name, smallPlan+"  quorum-lost:\n    runbook: runbooks/restore.sh\n  member-lost:\n    runbook: runbooks/restore.sh\n")

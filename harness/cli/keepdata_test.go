@@ -29,3 +29,16 @@ func TestKeepDataReachesEveryDrillOnlyIfItIsTyped(t *testing.T) {
 		s.same("the drills of "+line, kept, want)
 	}
 }
+
+func TestTheCommandThatResumesASweepKeepsTheData(t *testing.T) {
+	p := newPlanApp(t)
+	writeInput(t, "firedrill.yaml", smallPlan)
+	p.interrupt(t, "--sizes 1MiB --keep-data --out s")
+	expectTexts(t, p.stderr.String(), "--resume s --plan firedrill.yaml --keep-data resumes")
+
+	p.call("policy --resume s --plan firedrill.yaml --keep-data", exitHeld)
+	p.same("KeepData", p.jobs[0].Options.KeepData, "true")
+
+	p.interrupt(t, "--sizes 1MiB --keep-data --out without")
+	p.call("policy --resume without --plan firedrill.yaml", exitHeld)
+}

@@ -258,6 +258,9 @@ func (a *app) runSweep(ctx context.Context, o *policyOptions, s *sweeprun.Sweep)
 		values = []string{"--plan", words.Quote(o.plan.teamPlan)}
 	}
 	resume := slices.Concat([]string{"firedrill policy --resume", words.Quote(s.Dir)}, values, o.unstoredWords())
+	if o.drill.KeepData { // not among unstoredWords, which a resumed sweep must repeat
+		resume = append(resume, "--keep-data")
+	}
 	result, err := s.Run(ctx, rt, strings.Join(resume, " "))
 	if result == nil {
 		return err

@@ -214,7 +214,7 @@ func (o *rehearseOptions) login() (rehearse.Login, error) {
 // runRehearsal validates the options, and runs a rehearsal. The metrics and the JUnit, HTML and Markdown reports are written
 // even after an internal error.
 func (a *app) runRehearsal(ctx context.Context, o *rehearseOptions) (err error) {
-	if o.planInputs != nil && !o.dryRun { // recordAttempt does not look for the newest file of the plan's backups
+	if o.planInputs != nil && !o.dryRun { // recordAttempt covers only the plan's own backups
 		if err := a.attempts.Begin(defaultRunsDir, a.today(), results.Goal{Row: results.RehearsalRow, Subject: o.planInputs.Subject}); err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ import (
 func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string) error {
 	o.options.Snapshot = cmp.Or(args...)
 	if !a.usesPlan(c, o.plan, len(args) == 0) {
-		o.planInputs = o.inputsForBackupsOf(c, a.nearbyPlan(o.plan))
+		a.compareWithBackups(c, o, a.nearbyPlan(o.plan))
 		return hint.Add(usage.OneArg(c, args), "pass a snapshot, or add the location of your backups to %s, as `backups: DIR`", o.plan)
 	}
 	plan, err := a.readPlan(o.plan)
@@ -41,11 +41,19 @@ func (a *app) chooseBackups(c *cobra.Command, o *rehearseOptions, args []string)
 		return err
 	}
 
-	o.planInputs = o.inputsForBackupsOf(c, plan)
+	a.compareWithBackups(c, o, plan)
 	if o.planInputs == nil {
 		o.planInputs = inputs.OfRehearsal(plan, c.Flags(), o.options.Snapshot)
 	}
 	return nil
+}
+
+// compareWithBackups sets the inputs of a rehearsal that counts for a plan's backups. Any other rehearsal withdraws no pass of theirs.
+func (a *app) compareWithBackups(c *cobra.Command, o *rehearseOptions, plan planfile.Plan) {
+	o.planInputs = o.inputsForBackupsOf(c, plan)
+	if o.planInputs == nil {
+		a.attempts.End()
+	}
 }
 
 // inputsForBackupsOf returns nil unless the rehearsal is of a plan's backups, or of the newest file in their directory.

@@ -18,6 +18,7 @@ import (
 	"github.com/cpuguy83/dockercfg"
 	"github.com/moby/moby/client"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
@@ -100,7 +101,7 @@ func readContext(name string) (endpoint, error) {
 	contexts := filepath.Join(filepath.Dir(config), "contexts")
 	id := hex.EncodeToString(sum[:])
 	path := filepath.Join(contexts, "meta", id, "meta.json")
-	text, err := os.ReadFile(path)
+	text, err := wholefile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return endpoint{}, fmt.Errorf("there is no Docker context %q", name)
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
@@ -49,7 +50,7 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 		return unavailable(fmt.Errorf("the image %s is not available yet", m.Image))
 	}
 	if of.BuildDir != "" && !host.Built {
-		if text, err := os.ReadFile(filepath.Join(of.BuildDir, "Dockerfile")); err != nil || installsEtcd.Match(text) {
+		if text, err := wholefile.Read(filepath.Join(of.BuildDir, "Dockerfile")); err != nil || installsEtcd.Match(text) {
 			return unavailable(errors.New("the Dockerfile may install its own etcd, and has not been built yet"))
 		}
 	}

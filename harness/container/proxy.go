@@ -4,10 +4,11 @@ package container
 
 import (
 	"encoding/json"
-	"os"
 	"strings"
 
 	"github.com/cpuguy83/dockercfg"
+
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
 // proxyArgs returns the build arguments that `docker build` takes from the proxies of its config.json, for the engine at
@@ -21,7 +22,7 @@ func proxyArgs(host string) map[string]*string {
 	var config struct { // dockercfg.Config lacks allProxy
 		Proxies map[string]struct{ HTTPProxy, HTTPSProxy, FTPProxy, AllProxy, NoProxy string }
 	}
-	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &config) != nil {
+	if text, err := wholefile.Read(path); err != nil || json.Unmarshal(text, &config) != nil {
 		return args
 	}
 	p, ok := config.Proxies[host]

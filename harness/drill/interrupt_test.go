@@ -25,7 +25,8 @@ func TestInterruptedProcedure(t *testing.T) {
 		{Name: "work", On: harness.Everyone, Do: harness.Script("sleep 60")},
 	}
 	s.Promises = append(s.Promises, check.ProcedureCompleted{})
-	report, err := r.run(t.Context(), t, s, drill.Options{Interrupt: harness.Interruption{Step: 2, After: 200 * time.Millisecond, Power: true}})
+	at := harness.Interruption{Step: 2, After: 200 * time.Millisecond, Power: true}
+	report, err := r.run(t.Context(), t, s, drill.Options{Interrupt: at, KeepData: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,6 +38,7 @@ func TestInterruptedProcedure(t *testing.T) {
 	if power := r.evidence(t).Power; len(power) < 2 || power[len(power)-2].On || !power[len(power)-1].On {
 		t.Errorf("the host did not go off and on: %+v", power)
 	}
+	dataOf(t, r.latest(t), "m1")
 }
 
 // No member answers after the strike, and the second run finds the host on.

@@ -177,10 +177,7 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		return reports.Report{}, fmt.Errorf("evaluate the evidence: %w", err)
 	}
 
-	// Interrupted recoveries run by the dozen, and most fail with their data intact. Save their data only if some may be lost.
-	if i := report.Interruption; i == nil || mayHaveLostData(i.Outcome) {
-		d.saveData(ctx, report.Verdict)
-	}
+	d.saveData(ctx, report.Verdict)
 
 	d.leavesHosts = d.occurrence == harness.FirstTime && report.Verdict == harness.Held
 	if d.opts.Keep && d.opts.Hold != nil && !d.leavesHosts {
@@ -189,11 +186,6 @@ func (d *drill) run(ctx context.Context, rt harness.Runtime) (report reports.Rep
 		d.opts.Hold(ctx, report, d.site.Hosts.HowToEnter())
 	}
 	return report, nil
-}
-
-// mayHaveLostData reports whether an interrupted recovery lost data, or its outcome was not observed.
-func mayHaveLostData(o reports.InterruptionOutcome) bool {
-	return o == reports.DataLost || o == reports.WritesLost || o == reports.NotSeen
 }
 
 // open creates the run directory and the other resources that must exist for as long as any host does.

@@ -2,7 +2,6 @@ package layout
 
 import (
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"path/filepath"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -27,14 +27,12 @@ func (c *Cluster) addOmittedSettings(files []File) ([]File, error) {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || !omitted.IsLink() {
 		return nil, hint.Add(fmt.Errorf("cannot use %s: %s", name, omitted.Reason), "use a readable file without a private key, or a symlink to such a file")
 	}
-	file, err := os.Open(name)
+	content, err := wholefile.Read(name)
 	if err != nil {
 		return nil, err
 	}
-	defer file.Close()
-	content, err := io.ReadAll(io.LimitReader(file, userdir.MaxBytes))
 	c.LeftOut = slices.Delete(c.LeftOut, at, at+1)
-	return slices.Insert(files, 0, File{From: omitted.Name, Content: content}), err
+	return slices.Insert(files, 0, File{From: omitted.Name, Content: content}), nil
 }
 
 // describeLinks returns a warning if the machines lack a file because its link is not followed, and else "".

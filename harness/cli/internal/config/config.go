@@ -47,9 +47,7 @@ func Apply(c *cobra.Command) (applied []string, err error) {
 		return nil, nil
 	}
 	all := settings{}
-	if err := all.readFile(c); err != nil {
-		return nil, err
-	}
+	err = all.readFile(c)
 	var empty []*pflag.Flag
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if err == nil {

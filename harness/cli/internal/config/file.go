@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -46,11 +47,12 @@ func (all settings) readFile(c *cobra.Command) error {
 	return all.readSections(c, path, top)
 }
 
-// readSections reads the top of the file, and then each section on the way down to c. A deeper section wins.
-func (all settings) readSections(c *cobra.Command, path string, section *yaml.Node) error {
+// readSections reads the top of the file, and then each section on the way down to c. A deeper section wins. It returns the
+// first mistake, and still reads the other keys.
+func (all settings) readSections(c *cobra.Command, path string, section *yaml.Node) (mistake error) {
 	for owner := c.Root(); section != nil; {
 		if section.Kind != yaml.MappingNode {
-			return fmt.Errorf("%s, line %d: expected a mapping of flag names to values", path, section.Line)
+			return cmp.Or(mistake, fmt.Errorf("%s, line %d: expected a mapping of flag names to values", path, section.Line))
 		}
 		var deeper *yaml.Node
 		var deeperOwner *cobra.Command
@@ -63,16 +65,18 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 			case value.Kind == yaml.MappingNode:
 				sub, err := usage.Subcommand(owner, key)
 				if err != nil {
-					return fmt.Errorf("%s: %w", from, err)
+					mistake = cmp.Or(mistake, fmt.Errorf("%s: %w", from, err))
+					continue
 				}
 				if strings.HasPrefix(c.CommandPath()+" ", sub.CommandPath()+" ") {
 					deeper = value
 					deeperOwner = sub
 				}
 			case option.Named(key).Is(option.TypedOnly):
-				return fmt.Errorf("%s: --%s can be set only on the command line", from, key)
+				mistake = cmp.Or(mistake, fmt.Errorf("%s: --%s can be set only on the command line", from, key))
 			case !slices.Contains(known, key) && !isFormerKey(owner, key):
-				return fmt.Errorf("%s: %w", from, words.Unknown("flag", key, slices.Compact(slices.Sorted(slices.Values(known))), usage.FullHelp(owner)+" lists the flags"))
+				unknown := words.Unknown("flag", key, slices.Compact(slices.Sorted(slices.Values(known))), usage.FullHelp(owner)+" lists the flags")
+				mistake = cmp.Or(mistake, fmt.Errorf("%s: %w", from, unknown))
 			default:
 				all.put(option.UpgradeKey(CommandOf(c), key), setting{values: valuesOf(value), from: from, file: true})
 			}
@@ -80,7 +84,7 @@ func (all settings) readSections(c *cobra.Command, path string, section *yaml.No
 		section = deeper
 		owner = deeperOwner
 	}
-	return nil
+	return mistake
 }
 
 // valuesOf returns the value or the list of a key, and never nil.

@@ -45,3 +45,17 @@ func TestDiskEstimateAgreesWithTheManual(t *testing.T) {
 
 	NewWithT(t).Expect(os.ReadFile("../../../../cmd/firedrill/manual/09-measure-restore-times.md")).To(ContainSubstring("needs about %s with a runbook", needed))
 }
+
+func TestTheUsersSnapshotNeedsNoSpaceForADataset(t *testing.T) {
+	const size = 8 << 20
+	s := Sweep{Dir: t.TempDir(), Plan: policy.Defaults()}
+	s.Plan.Sweep.Procedures = nil
+	s.Plan.Sweep.Runbook.File = "restore.sh"
+	s.Plan.Sweep.Members = []int{3}
+	s.Plan.Sweep.Sizes = []policy.Size{size}
+	generated, _ := s.DiskSpace() // this machine need not have the space
+	s.Plan.Sweep.PreloadFrom = "snapshot.db"
+	own, _ := s.DiskSpace()
+
+	NewWithT(t).Expect(generated - own).To(BeEquivalentTo(size))
+}

@@ -88,7 +88,7 @@ func (s *Sweep) diskNeeds(hostsDir string) disks {
 		}
 		hosts = max(hosts, int64(s.copiesOnHosts(p))*each+int64(p.Members)*walBytes)
 		backups = max(backups, int64(s.backupsOf(p))*size)
-		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] && !s.isRestoreOnly(p) {
+		if of := (dataKind{p.Size, p.ValueSize}); !counted[of] && !s.isRestoreOnly(p) && !s.usesSnapshot(p) {
 			counted[of] = true
 			datasets += size
 		}

@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -224,8 +227,7 @@ func (r Run) comparedValues(o option.Option) []string {
 		name, _, _ := strings.Cut(values[0], ":")
 		return []string{name}
 	case o.Name == "verify" && strings.Contains(values[0], "/"):
-		program, _ := wholefile.Read(values[0]) // the rehearsal reports a missing program
-		return []string{r.Plan.Relative(setting, values[0]), string(program)}
+		return []string{r.Plan.Relative(setting, values[0]), comparedProgram(values[0])}
 	case o.Is(option.Path):
 		for i, path := range values {
 			values[i] = r.Plan.Relative(setting, path)
@@ -235,6 +237,28 @@ func (r Run) comparedValues(o option.Option) []string {
 		return slices.Compact(values)
 	}
 	return values
+}
+
+// comparedProgram returns the content of a program, or its hash if it is too large for memory. The rehearsal reports a missing program.
+func comparedProgram(path string) string {
+	program, err := wholefile.Read(path)
+	if !errors.Is(err, wholefile.ErrTooLarge) {
+		return string(program)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil {
+		return ""
+	}
+	hash := sha256.New()
+	if _, err := io.CopyN(hash, file, info.Size()); err != nil { // a device may have no end
+		return ""
+	}
+	return string(hash.Sum(nil))
 }
 
 // plannedVariables returns the entries of --env for the variables of a plan. A CI job passes its secrets as further variables, or
