@@ -4,6 +4,8 @@ export CGO_ENABLED = 0
 # faster. Stack traces and profiles do not need that data.
 GOFLAGS += -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS
+# Otherwise the `git status` of each build changes .git, and Go's test cache forgets the tests that list this directory.
+export GIT_OPTIONAL_LOCKS = 0
 
 GO         ?= go
 # The compiler and the linters are faster if they collect garbage less often. Live drills run without this.

@@ -39,9 +39,13 @@ var pageRules = map[string]func(documentation, parsedPage) []string{
 	"topics are unique":       ambiguousTopic,
 }
 
+// documentedTops are the entries of the top level that may hold pages. A walk of the top level itself would make Go's test cache
+// forget this package after each change in .git or bin.
+var documentedTops = []string{".ci", ".github", "README.md", "cmd", "fixtures", "harness", "recovery", "reports", "scenarios"}
+
 func TestManualKeepsItsRules(t *testing.T) {
 	t.Parallel()
-	docs := readDocumentation(t, os.DirFS("../.."))
+	docs := readDocumentation(t, os.DirFS("../.."), documentedTops...)
 	if _, found := docs.pages[manualIndex]; !found {
 		t.Errorf("%s is missing", manualIndex)
 	}
@@ -94,7 +98,7 @@ func TestManualRulesFindMistakes(t *testing.T) {
 		docs := readDocumentation(t, fstest.MapFS{
 			manualpage.Dir + "/01-install.md": {Data: []byte("# The `ETCD_X` file\n## The ETCD_X file?")},
 			c.file:                            {Data: []byte(c.markdown)},
-		})
+		}, ".")
 		expectProblem(t, c.markdown, pageRules[c.rule](docs, docs.pages[c.file]), c.want)
 	}
 }
@@ -122,10 +126,10 @@ func holdsDocumentation(name string) bool {
 	return !slices.Contains([]string{"bin", "firedrill-runs", "runbooks", "testdata"}, name)
 }
 
-func readDocumentation(t *testing.T, files fs.FS) documentation {
+func readDocumentation(t *testing.T, files fs.FS, tops ...string) documentation {
 	t.Helper()
 	docs := documentation{files: files, pages: map[string]parsedPage{}}
-	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+	read := func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && !holdsDocumentation(d.Name()) {
 			return fs.SkipDir
 		}
@@ -135,9 +139,11 @@ func readDocumentation(t *testing.T, files fs.FS) documentation {
 		markdown, err := fs.ReadFile(files, name)
 		docs.pages[name] = parsePage(name, markdown)
 		return err
-	})
-	if err != nil {
-		t.Fatal(err)
+	}
+	for _, top := range tops {
+		if err := fs.WalkDir(files, top, read); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return docs
 }

@@ -93,8 +93,8 @@ func (a *app) computeStatus(c *cobra.Command, planFile string, locations []strin
 }
 
 // collectorBallast makes Go's garbage collector run less often, which saves a third of the time of an evaluation. Unlike a higher
-// GOGC, it adds no more memory for a large operation log than for a small one. It is allocated once, because only new pages need
-// no clearing.
+// GOGC, it adds no more memory for a large operation log than for a small one. It is allocated once and stays, because only new
+// pages need no clearing.
 var collectorBallast = sync.OnceValue(func() []byte { return make([]byte, 64<<20) })
 
 // busyEvaluating shows the progress of a slow command until done is called. It counts the calls of judge.

@@ -245,7 +245,7 @@ func etcd35(ctx context.Context) []program {
 	for name, module := range map[string]string{"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"} {
 		path := filepath.Join(dir, name)
 		build := exec.CommandContext(ctx, "go", "build", "-C", "../../fixtures/etcd35", "-trimpath", "-o", path, "go.etcd.io/etcd/"+module+"/v3")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off")
+		build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 		out, err := build.CombinedOutput()
 		Expect(err).NotTo(HaveOccurred(), "%s", out)
 		programs = append(programs, program{"usr/local/bin/" + name, path})

@@ -29,7 +29,7 @@ func etcd35(t *testing.T) string {
 	}
 	for name, module := range map[string]string{"etcd": "server", "etcdctl": "etcdctl", "etcdutl": "etcdutl"} {
 		build := exec.CommandContext(t.Context(), "go", "build", "-C", "../../fixtures/etcd35", "-trimpath", "-o", filepath.Join(dir, name), "go.etcd.io/etcd/"+module+"/v3")
-		build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=", "GOWORK=off")
+		build.Env = append(os.Environ(), "CGO_ENABLED=0", "GOWORK=off")
 		if out, err := build.CombinedOutput(); err != nil {
 			t.Fatalf("build etcd: %v\n%s", err, out)
 		}

@@ -45,7 +45,8 @@ func (s set) build(ctx context.Context, source string, say func(format string, a
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(staging) }()
-	args := append([]string{"-trimpath", "-ldflags", strings.TrimSpace(string(flags)), "-o", staging}, s.packages...)
+	// The Makefile has the same flags, so the two share their compiled packages.
+	args := append([]string{"-trimpath", "-gcflags=all=-dwarf=false", "-ldflags", strings.TrimSpace(string(flags)), "-o", staging}, s.packages...)
 	if err := compile(ctx, source, args...); err != nil {
 		return "", err
 	}

@@ -10,7 +10,7 @@ import (
 
 func TestAMissingFileIsRecognizedInAnyWording(t *testing.T) {
 	needs.Declare(t, needs.CPU)
-	for _, wording := range []string{"& (os error 2)", "entity not found"} {
+	for _, wording := range []string{"&", "& (os error 2)", "entity not found"} {
 		t.Run(wording, func(t *testing.T) {
 			importA(t, "-- a/says/wording --\ns/No such file or directory$/"+wording+"/\n")
 			wantIn(t, content(copyOfA), "ETCD_NAME=a")
