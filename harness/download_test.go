@@ -47,6 +47,9 @@ func filesOfModule(t *testing.T) []string {
 		t.Skip("it needs a Git clone")
 	}
 	out, err := exec.CommandContext(t.Context(), "git", "-C", "..", "ls-files", "-z").CombinedOutput()
+	if errors.Is(err, exec.ErrNotFound) {
+		t.Skip("git is not installed")
+	}
 	if err != nil {
 		t.Fatalf("git ls-files: %v\n%s", err, out)
 	}

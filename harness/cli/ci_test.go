@@ -186,6 +186,7 @@ printf 'build:\n\tmkdir bin && cp "$$DIR/release/firedrill" bin/\n' >.firedrill/
 }
 
 func TestGitLabJobBuildsFiredrillAndSaysWhatItNeeds(t *testing.T) {
+	skipWithoutGit(t)
 	const job = "gitlab-dind.yml"
 	// The source is a Makefile that copies the program of runJob.
 	const server = `export CI_PROJECT_PATH=team/plan CI_REPOSITORY_URL=$DIR/team/plan.git

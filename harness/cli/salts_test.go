@@ -48,11 +48,16 @@ func newSecretApp(t *testing.T, salt, file string) (s *statusApp, setPassword fu
 	}
 }
 
+func skipWithoutGit(t *testing.T) {
+	t.Helper()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+}
+
 func (p *planApp) git(args ...string) {
 	p.t.Helper()
-	if _, err := exec.LookPath("git"); err != nil {
-		p.t.Skip("git is not installed")
-	}
+	skipWithoutGit(p.t)
 	c := exec.CommandContext(p.t.Context(), "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1"}
 	if out, err := c.CombinedOutput(); err != nil {
@@ -487,6 +492,7 @@ func TestADisasterThatDoesNotRunKeepsItsPasswordPrivate(t *testing.T) {
 }
 
 func TestAPrivateSaltComesWithItsReason(t *testing.T) {
+	skipWithoutGit(t)
 	for salt, reason := range map[string]string{"": "the plan has no `salt`", strongSalt: "not all of them are committed"} {
 		t.Run(reason, func(t *testing.T) {
 			s, setPassword := newSecretApp(t, salt, "runbooks/.env")
