@@ -91,6 +91,8 @@ func chooseFrom(ctx context.Context, place string, all []candidate, q Query) (*S
 		return nil, err
 	}
 	s.Object = taken.name
+	s.others = filter(c.files, func(b *backup) bool { return b != taken })
+	s.allDeltas = deltas
 	s.Among = len(all)
 	s.PassedOver = passedOver
 	s.OtherClusters = others

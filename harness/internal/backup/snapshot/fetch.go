@@ -30,6 +30,8 @@ type Copy struct {
 	Taken  time.Time     // when the source file was last modified, or zero if that is not known
 	Packed string        // the layers of the source file, from the outside in, such as "gzip, tar"
 	Verify time.Duration // how long unpacking and verification took after the last byte had arrived
+
+	EncryptionConfigs [][]byte // with their secrets; only with Options.KeepEncryptionConfigs
 }
 
 // Options control how a snapshot is unpacked and verified.
@@ -37,6 +39,8 @@ type Options struct {
 	// SkipHashCheck accepts a database without a checksum, such as one from a copy of a data directory.
 	SkipHashCheck bool
 	Unpacking     Unpacking
+	// KeepEncryptionConfigs asks for the files of an archive that look like the encryption configuration of a Kubernetes API server.
+	KeepEncryptionConfigs bool
 }
 
 // Unpacking says how a backup is decrypted, and how large it may become.
@@ -145,6 +149,9 @@ func (in *intake) receive(ctx context.Context, from *bufio.Reader, c *Copy) erro
 	id := unwrap.Extract(ctx, source, unwrap.Options(in.Unpacking), unwrap.Snapshot, in.write)
 	c.Packed = strings.Join(id.Layers, ", ")
 	c.Bytes = cmp.Or(in.size, c.Bytes)
+	if in.KeepEncryptionConfigs {
+		c.EncryptionConfigs = id.EncryptionConfigs
+	}
 	err := id.Problem
 	if err == nil {
 		err = in.verify()

@@ -36,7 +36,10 @@ type Source struct {
 	Newest        *Newest  // nil unless a random pick took another backup
 	Deltas        int      // how many of Gardener's deltas follow the snapshot
 
-	deltas []*backup
+	deltas    []*backup
+	dated     bool      // its name has a date
+	others    []*backup // the other files under the location, without the deltas
+	allDeltas []*backup
 	// send writes the whole file to w, and returns when it was last modified.
 	send func(ctx context.Context, w io.Writer) (taken time.Time, err error)
 	// complete returns an error if the file is still being written. It is nil if the source cannot tell.

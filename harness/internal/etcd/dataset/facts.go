@@ -31,6 +31,7 @@ type Facts struct {
 	Alarms         []string // active alarm types, such as "NOSPACE", sorted and unique
 	Members        []string // sorted member names of the source cluster; empty if the file was restored
 	MemberIDs      []string // IDs of those members, in hex; not in the order of Members
+	RemovedIDs     []string // IDs of the members that were removed from the cluster, in hex
 	PeerURLs       []string // peer URLs of those members; not in the order of Members
 	LeaseUID       string   // UID of kube-controller-manager's Lease, if found; it survives restores and node changes
 	// Renewed is the latest renewal time of a Kubernetes Lease, or nil if no Lease is readable. Times in the future are used
@@ -126,7 +127,10 @@ func (f *Facts) read(tx *bolt.Tx) error {
 		return err
 	}
 	slices.Sort(f.Members)
-	return nil
+	return each(tx.Bucket(schema.MembersRemoved.Name()), func(id, _ []byte) error {
+		f.RemovedIDs = append(f.RemovedIDs, string(id))
+		return nil
+	})
 }
 
 func each(b *bolt.Bucket, do func(k, v []byte) error) error {

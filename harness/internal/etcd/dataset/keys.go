@@ -2,6 +2,7 @@ package dataset
 
 import (
 	"context"
+	"encoding/binary"
 	"io"
 	"maps"
 	"slices"
@@ -13,11 +14,14 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Key is a key of a database. Its value stays in the file, which must remain open.
+// Key is a version of a key of a database. Its value stays in the file, which must remain open.
 type Key struct {
-	Name   string
-	Leased bool
-	record *io.SectionReader
+	Name              string
+	Leased            bool
+	Created, Modified int64 // revisions
+	Deleted           int64 // the revision at which this version was deleted; 0 if it is current, or was overwritten
+	Previous          *Key  // the version before it, even across a deletion; only History sets it
+	record            *io.SectionReader
 }
 
 // Value reads the value from the file.
@@ -34,6 +38,16 @@ func (k *Key) Value() ([]byte, error) {
 // Keys returns the selected keys that a cluster would have if it was restored from the database, in byte order. It also does the
 // work of CheckPages, in the same pass. It does not map the file, so its memory follows the selected keys.
 func Keys(ctx context.Context, file io.ReaderAt, selects func(key []byte) bool) ([]*Key, error) {
+	return readKeys(ctx, file, selects, false)
+}
+
+// History is Keys with the deleted keys, and with the earlier versions that no compaction has removed. A compaction removes the
+// oldest versions of a key first, so those that remain have no gaps.
+func History(ctx context.Context, file io.ReaderAt, selects func(key []byte) bool) ([]*Key, error) {
+	return readKeys(ctx, file, selects, true)
+}
+
+func readKeys(ctx context.Context, file io.ReaderAt, selects func(key []byte) bool, withHistory bool) ([]*Key, error) {
 	keys := map[string]*Key{}
 	history := string(schema.Key.Name())
 	err := walkPages(ctx, file, func(bucket string, p page, e element) error {
@@ -50,11 +64,21 @@ func Keys(ctx context.Context, file io.ReaderAt, selects func(key []byte) bool) 
 			return damagedPages("page %d has an unreadable key", p.id)
 		case len(name) == 0 || !selects(name): // --bump-revision leaves a record without a key
 		case mvcc.IsTombstone(e.key):
-			delete(keys, string(name))
+			if !withHistory {
+				delete(keys, string(name))
+			} else if last := keys[string(name)]; last != nil {
+				last.Deleted = int64(binary.BigEndian.Uint64(e.key))
+			}
 		case proto.Unmarshal(record, &kv) != nil:
 			return damagedPages("page %d has an unreadable value", p.id)
 		default:
-			k := &Key{Name: string(name), Leased: kv.Lease != 0, record: io.NewSectionReader(p.all, e.valueAt, e.valueBytes)}
+			k := &Key{
+				Name: string(name), Leased: kv.Lease != 0, Created: kv.CreateRevision, Modified: kv.ModRevision,
+				record: io.NewSectionReader(p.all, e.valueAt, e.valueBytes),
+			}
+			if withHistory {
+				k.Previous = keys[k.Name]
+			}
 			keys[k.Name] = k
 		}
 		return nil

@@ -60,6 +60,15 @@ func Read(path string) (*Config, error) {
 	return c, nil
 }
 
+// Parse is Read for the content of a file.
+func Parse(text []byte) (*Config, error) {
+	c := &Config{servers: map[string]bool{}, identity: map[schema.GroupResource]bool{}}
+	if err := c.parse(text); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
 // parse follows pkg/apis/apiserver/validation/validation_encryption.go. It drops the parsers' errors, because they quote the file.
 func (c *Config) parse(text []byte) error {
 	var f struct {

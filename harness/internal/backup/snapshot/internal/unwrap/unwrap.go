@@ -15,6 +15,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dbsize"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
+	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -26,9 +27,12 @@ type Options struct {
 
 // Limits.
 const (
-	maxLayers = 8
-	maxWindow = 128 << 20 // the largest decompression window: `zstd --long` needs this much, and `xz -9` half
+	maxLayers  = 8
+	maxConfigs = 64
+	maxWindow  = 128 << 20 // the largest decompression window: `zstd --long` needs this much, and `xz -9` half
 )
+
+var encryptionConfig = lazyregexp.New(`kind["']?\s*:\s*["']?EncryptionConfig`)
 
 // Kind is the type of a file's innermost content.
 type Kind int
@@ -50,6 +54,9 @@ type Identity struct {
 	Head    []byte   // the first bytes of the innermost content, dataset.SniffBytes at most
 	Opaque  int      // bytes of encrypted or encoded content outside an archive, dataset.SniffBytes at most
 	Problem error    // why it is not a snapshot
+
+	// EncryptionConfigs are the small files of an archive that look like the encryption configuration of a Kubernetes API server.
+	EncryptionConfigs [][]byte
 }
 
 // Identify reads just enough of a file to determine its kind. An error means that the file could not be examined, not that it
@@ -86,6 +93,7 @@ func Extract(ctx context.Context, r io.Reader, o Options, want Kind, take func(r
 	w := &walk{Options: o, ctx: ctx, keys: keys, want: want, take: take}
 	id := (&layer{walk: w, r: r}).open()
 	id.Opaque = w.opaque
+	id.EncryptionConfigs = w.configs
 	return id
 }
 
@@ -99,6 +107,8 @@ type walk struct {
 	taken  *layer
 	opaque int                  // for Identity.Opaque
 	bytes  [maxLayers + 1]int64 // read so far, at each depth
+
+	configs [][]byte // for Identity.EncryptionConfigs
 }
 
 // layer reads the file itself, or the content inside one level of compression, archiving or encryption.
@@ -130,6 +140,9 @@ func (l *layer) open() Identity {
 	case format == "plain" && l.err != nil:
 		return l.failed(l.err)
 	case format == "plain":
+		if l.entry != "" && len(l.configs) < maxConfigs && encryptionConfig.Match(head) {
+			l.configs = append(l.configs, id.Head)
+		}
 	case len(l.names) == maxLayers:
 		return l.failed(hint.Add(fmt.Errorf("unpack the backup: it has more than %d layers of compression, archiving or encryption", maxLayers), hintUnpack))
 	default:
