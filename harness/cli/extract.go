@@ -31,10 +31,11 @@ func (a *app) extractCommand() *cobra.Command {
 		Short: "get deleted keys or a deleted namespace back from a backup",
 		Long: "Read keys or a Kubernetes namespace from a backup, show what differs from a newer snapshot, and write files that create\n" +
 			"what is missing. All other writes are kept. It starts no etcd and changes no server: you apply the files.\n\n" +
-			"BACKUP and --against take what `firedrill rehearse` takes: a file, - for standard input, or the newest backup of a\n" +
-			"directory, of s3://BUCKET/PREFIX or of rclone:REMOTE:PATH. They may be compressed, archived and encrypted.\n\n" +
+			"BACKUP and --against take what `firedrill rehearse` takes: a file, - for standard input, a directory,\n" +
+			"s3://BUCKET/PREFIX or rclone:REMOTE:PATH. They may be compressed, archived and encrypted. Of several backups, it takes the\n" +
+			"newest that still has what is missing. A deleted key gets its last value from the history of --against.\n\n" +
 			"With --prefix, --out gets inputs for `etcdctl txn`, and a script that applies them. With --namespace, it gets manifests\n" +
-			"for `kubectl create`. Neither overwrites anything. Keys with leases and objects that a controller owns are left out.\n\n" +
+			"for `kubectl create`. It prints the commands to run. Keys with leases and objects that a controller creates are left out.\n\n" +
 			"Exit codes: 0 done, 1 a snapshot is damaged or cannot be decrypted, or the backup lacks the selection, 3 another error.",
 		Example: `  # Show what has happened to a prefix since last night
   firedrill extract last-night.tar.age --prefix /app/ --against now.db
@@ -42,8 +43,8 @@ func (a *app) extractCommand() *cobra.Command {
   # Write the deleted keys. Then run: sh undelete/apply.sh etcdctl
   firedrill extract last-night.tar.age --prefix /app/ --against now.db --out undelete
 
-  # Write a deleted namespace. Then run: kubectl create -f shop
-  firedrill extract last-night.db --namespace shop --encryption-config encryption.yaml --against now.db --out shop`,
+  # Write a deleted namespace. Then run the printed commands
+  firedrill extract /mnt/backups --namespace shop --against now.db --out shop`,
 		Args:        usage.OneArg,
 		Annotations: map[string]string{usualAnnotation: "prefix namespace against age-identity encryption-config out show-values"},
 		RunE: func(c *cobra.Command, args []string) error {
@@ -60,6 +61,8 @@ func (a *app) extractCommand() *cobra.Command {
 	f.StringArrayVar(&o.Prefixes, "prefix", nil, "select the keys that begin with this `prefix`; may be repeated. With --namespace, it chooses one of several clusters, as in /registry/")
 	f.StringVar(&o.Namespace, "namespace", "", "select the Kubernetes namespace with this `name`")
 	f.StringVar(&o.Against, "against", "", "compare with this newer `snapshot`, and write only what it lacks")
+	f.Int64Var(&o.DeletedAt, "deleted-at", 0, "write what existed just before this `revision`, at which the deletion began, and nothing that was deleted earlier")
+	f.BoolVar(&o.RestoredSince, "restored-since", false, "accept other members and revisions in --against, because the cluster was restored since the backup")
 	f.BoolVar(&o.IncludeLeased, "include-leased", false, "also write keys that had a lease; they get none, so they never expire")
 	f.BoolVar(&o.IncludeOwned, "include-owned", false, "also write objects that a controller owns, such as the Pods of a Deployment")
 	f.BoolVar(&o.SkipUnreadable, "skip-unreadable", false, "write the other objects if some cannot be decrypted or decoded")
@@ -68,7 +71,7 @@ func (a *app) extractCommand() *cobra.Command {
 	f.StringVar(&o.Query.S3.Endpoint, "s3-endpoint", "", s3EndpointHelp)
 	f.StringVar(&o.Query.Member, "expect-member", "", "in a directory or a bucket, use only backups of the cluster with this member `name`")
 	addUnpackingFlags(f, &o.Query.Unpacking, &o.maxUnpacked, &o.SkipHashCheck)
-	f.StringVar(&o.encryptionConfig, "encryption-config", "", "decrypt objects with the API server's encryption configuration in this `file`")
+	f.StringVar(&o.encryptionConfig, "encryption-config", "", "decrypt objects with the API server's encryption configuration in this `file` (default: the one in the archive)")
 
 	flagGroup(c, "Output")
 	f.StringVar(&o.Out, "out", "", "write the files to this new `directory` (default: only show the differences)")
@@ -78,7 +81,7 @@ func (a *app) extractCommand() *cobra.Command {
 	a.console.AddFormatFlags(c)
 
 	// A forgotten variable must not select, write or print data. FIREDRILL_NAMESPACE and FIREDRILL_OUT are for drills.
-	for _, name := range []string{"prefix", "namespace", "against", "include-leased", "include-owned", "skip-unreadable", "out", "show-values"} {
+	for _, name := range []string{"prefix", "namespace", "against", "deleted-at", "restored-since", "include-leased", "include-owned", "skip-unreadable", "out", "show-values"} {
 		config.MarkTypedOnly(f.Lookup(name))
 	}
 	return c
@@ -94,6 +97,10 @@ func (o *extractOptions) validate() error {
 		return fmt.Errorf("--namespace: %q is not the name of a namespace", o.Namespace)
 	case o.Namespace == "" && (o.IncludeOwned || o.SkipUnreadable):
 		return errors.New("--include-owned and --skip-unreadable require --namespace")
+	case o.DeletedAt < 0:
+		return fmt.Errorf("--deleted-at: %d is not a revision", o.DeletedAt)
+	case o.Against == "" && (o.DeletedAt > 0 || o.RestoredSince):
+		return hint.Add(errors.New("--deleted-at and --restored-since require --against"), "take a snapshot of the cluster as it is now")
 	case o.Backup == snapshot.StandardInput && o.Against == snapshot.StandardInput:
 		return errors.New("only one of BACKUP and --against can be standard input")
 	case o.Limits.Operations < 1 || o.Limits.RequestBytes < 1:
@@ -109,9 +116,7 @@ func (a *app) runExtract(ctx context.Context, o extractOptions) error {
 	if err := completeUnpacking(&o.Query.Unpacking, o.maxUnpacked); err != nil {
 		return err
 	}
-	if o.encryptionConfig != "" && o.Namespace == "" {
-		a.console.WarnOnce("--encryption-config has no effect without --namespace: the values are restored as etcd had them")
-	} else if o.encryptionConfig != "" {
+	if o.encryptionConfig != "" {
 		var err error
 		if o.Encryption, err = encryption.Read(o.encryptionConfig); err != nil {
 			return err

@@ -15,7 +15,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 )
 
-// writeExtractInputs writes now.db with one key, and an encrypted archive with three keys, whose key is in the home directory.
+// writeExtractInputs writes now.db with one key, and an encrypted archive with three keys, whose key is in the home directory. Their
+// histories differ, as after a restore.
 func writeExtractInputs(t *testing.T) {
 	t.Helper()
 	old := t.TempDir()
@@ -44,19 +45,21 @@ func TestExtractShowsAndWrites(t *testing.T) {
 	t.Setenv("FIREDRILL_NAMESPACE", "drills")
 	t.Setenv("FIREDRILL_OUT", "runs")
 
-	const line = "extract backups/last-night.tar.age --prefix /app/ --against now.db"
+	const swapped = "extract backups/last-night.tar.age --prefix /app/ --against now.db"
+	p.call(swapped, exitBroke, "--against is older than the backup")
+	const line = swapped + " --restored-since"
 	p.call(line, exitHeld)
 	p.same("the output", p.stdout.String(), `backup   backups/last-night.tar.age, revision 4
 against  now.db, revision 2
 
 changed  /app/0000000000
-deleted  /app/0000000001
-deleted  /app/0000000002
+deleted  /app/0000000001 (as in the backup)
+deleted  /app/0000000002 (as in the backup)
 
 2 keys deleted, 1 changed, 0 added, 0 unchanged.
 Nothing was written. Add --out DIRECTORY to get the files that create 2 keys.
 `)
-	expectTexts(t, p.stderr.String(), "may be swapped")
+	expectTexts(t, p.stderr.String(), "are those of the backup")
 	p.call(line+" --show-values", exitHeld, `/app/0000000000 - "`, `" + "`)
 	p.call(line+" --out undelete", exitHeld, "Wrote 2 keys to undelete", "sh undelete/apply.sh etcdctl")
 	p.call(line+" --out undelete", exitBroke, "undelete already exists")
@@ -77,6 +80,7 @@ func TestExtractRefuses(t *testing.T) {
 	p.call("extract now.db --namespace a/b", exitBroke, "not the name of a namespace")
 	p.call("extract now.db --prefix / --include-owned", exitBroke, "require --namespace")
 	p.call("extract now.db --prefix / --max-txn-ops 0", exitBroke, "at least 1")
+	p.call("extract now.db --prefix / --deleted-at 5", exitBroke, "require --against")
 	p.call("extract - --prefix / --against -", exitBroke, "only one of")
 	p.call("extract absent.db --prefix /", exitBroke, "absent.db")
 	p.call("extract now.db --prefix /typo/ --out undelete", exitViolated, "the backup has no key under /typo/")

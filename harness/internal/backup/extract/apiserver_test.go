@@ -136,6 +136,9 @@ func TestDeletedNamespaceReturnsToARealAPIServer(t *testing.T) {
 	for _, command := range result.Commands {
 		p.shell(command)
 	}
+	for _, file := range result.Review {
+		p.shell(file.Command)
+	}
 	p.awaitShell(settled)
 	if diff := cmp.Diff(want, p.content()); diff != "" {
 		t.Errorf("the objects (-before +after):\n%s", diff)

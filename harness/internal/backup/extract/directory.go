@@ -11,7 +11,7 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 )
 
-// directory is a private directory that gets its name when it is complete. A nil directory discards what it is given.
+// directory is a private directory that gets its name when it is complete. Git ignores it. A nil directory discards what it is given.
 type directory struct{ path, draft string }
 
 // newDirectory returns nil for an empty path. It fails now, and not after a long download, if the path cannot be used.
@@ -27,7 +27,11 @@ func newDirectory(path string) (*directory, error) {
 	if err != nil {
 		return nil, hint.Add(fmt.Errorf("--out: %w", err), "the parent directory must exist and be writable")
 	}
-	return &directory{path: path, draft: draft}, nil
+	d := &directory{path: path, draft: draft}
+	if err := d.write(".gitignore", []byte("# These files have secrets.\n*\n"), 0o600); err != nil {
+		return nil, errors.Join(err, d.discard())
+	}
+	return d, nil
 }
 
 func (d *directory) write(name string, content []byte, mode fs.FileMode) error {

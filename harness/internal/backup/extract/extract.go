@@ -1,6 +1,7 @@
 package extract
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,10 +21,12 @@ type Options struct {
 	Against       string // the location of the second snapshot; "": every selected key counts as missing
 	Query         snapshot.Query
 	SkipHashCheck bool
+	RestoredSince bool  // the second snapshot need not continue the backup's members and history
+	DeletedAt     int64 // the revision at which the deletion began; 0 if it is not known
 
 	Prefixes   []string // with Namespace, they narrow the search, and may be empty
 	Namespace  string
-	Encryption *encryption.Config // may be nil
+	Encryption *encryption.Config // may be nil; the configurations in archives are tried after it
 
 	IncludeLeased, IncludeOwned, SkipUnreadable bool
 	ShowValues                                  bool
@@ -39,65 +42,77 @@ func notInBackup(what string) error {
 	return hint.Add(fmt.Errorf("%w %s", ErrNotInBackup, what), "check the spelling, and pass a backup from before the deletion")
 }
 
-// extraction is one run.
+// extraction is the comparison of one backup with the second snapshot.
 type extraction struct {
 	Options
 	Result
-	old, now []*dataset.Key // of the backup and of the second snapshot
+	*reader
+	backup  *opened
+	against *opened // empty without Options.Against
+
+	followsDeletion bool // the backup seems to be from after the deletion
 }
 
-// Run compares the snapshots, and writes the output directory if there is something to create.
+// Run compares the snapshots, and writes the output directory if there is something to do.
 func Run(ctx context.Context, o Options) (_ Result, err error) {
-	x := &extraction{Options: o, Result: Result{Entries: []Entry{}, Unit: "key"}}
 	out, err := newDirectory(o.Out)
 	if err != nil {
 		return Result{}, err
 	}
 	defer func() { err = errors.Join(err, out.discard()) }()
 
-	backup, err := x.open(ctx, o.Backup)
+	against := new(opened)
+	if o.Against != "" {
+		if against, err = o.openAgainst(ctx); err != nil {
+			return Result{}, fmt.Errorf("--against: %w", err)
+		}
+		defer against.file.Close()
+	}
+	backup, err := o.openBackup(ctx, against)
 	if err != nil {
 		return Result{}, err
 	}
 	defer backup.file.Close()
-	x.From = backup.Snapshot
-	x.old = backup.keys
 
-	var against opened
+	x, err := o.extract(ctx, backup, against, out)
+	if err := errors.Join(backup.checkUnchanged(), against.checkUnchanged(), err); err != nil {
+		return Result{}, err
+	}
+	if out != nil && x.hasWork() {
+		x.Written = o.Out
+		return x.Result, out.commit(ctx)
+	}
+	x.dropCommands()
+	return x.Result, nil
+}
+
+// extract compares two open snapshots. out may be nil.
+func (o Options) extract(ctx context.Context, backup, against *opened, out *directory) (x *extraction, err error) {
+	x = &extraction{
+		Options: o, backup: backup, against: against, reader: newReader(o.Encryption, backup, against),
+		Result: Result{From: backup.Snapshot, Entries: []Entry{}, Unit: "key", Warnings: slices.Concat(backup.warnings, against.warnings)},
+	}
 	if o.Against != "" {
-		if against, err = x.open(ctx, o.Against); err != nil {
-			return Result{}, fmt.Errorf("--against: %w", err)
-		}
-		defer against.file.Close()
 		x.To = &against.Snapshot
-		x.now = against.keys
-		if against.Revision < backup.Revision {
-			x.warn("the snapshot of --against has a lower revision than the backup: the two may be swapped, or of different clusters")
+		if err := x.checkSnapshots(); err != nil {
+			return nil, cmp.Or(x.failed, err)
 		}
 	}
-
 	if o.Namespace != "" {
 		err = x.extractNamespace(ctx, out)
 	} else {
 		err = x.extractKeys(ctx, out)
 	}
-	if err := errors.Join(backup.checkUnchanged(), against.checkUnchanged(), err); err != nil {
-		return Result{}, err
-	}
-	if out != nil && x.Missing > 0 {
-		x.Written = o.Out
-		return x.Result, out.commit(ctx)
-	}
-	x.Commands = nil
-	return x.Result, nil
+	x.warnOfCompaction()
+	return x, cmp.Or(x.failed, err)
 }
 
-func (x *extraction) selects(key []byte) bool {
-	hasPrefix := slices.ContainsFunc(x.Prefixes, func(prefix string) bool { return len(key) >= len(prefix) && string(key[:len(prefix)]) == prefix })
-	if x.Namespace == "" {
+func (o Options) selects(key []byte) bool {
+	hasPrefix := slices.ContainsFunc(o.Prefixes, func(prefix string) bool { return len(key) >= len(prefix) && string(key[:len(prefix)]) == prefix })
+	if o.Namespace == "" {
 		return hasPrefix
 	}
-	return (hasPrefix || len(x.Prefixes) == 0) && mayBelongTo(x.Namespace, string(key))
+	return (hasPrefix || len(o.Prefixes) == 0) && (mayBelongTo(o.Namespace, string(key)) || isShared(string(key)))
 }
 
 func (x *extraction) warn(format string, args ...any) {

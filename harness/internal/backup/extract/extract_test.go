@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -111,6 +112,17 @@ func TestBackupThatChangesMeanwhileLeavesNoFile(t *testing.T) {
 	touch := func() { _ = os.Chtimes(backup, time.Time{}, time.Now().Add(time.Hour)) } // a failure shows below
 	if err := tryIn(afterAFile{t.Context(), touch, dir + "/.out.*/*.txn"}, t, dir, Options{Backup: backup}); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("got %v, want an error about the change", err)
+	}
+}
+
+func TestGitIgnoresTheOutput(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	add := exec.Command("sh", "-c", "git init --quiet && git add -A && git ls-files")
+	add.Dir = filepath.Dir(extracted(t, Options{Backup: generated(t, 1, 10), Prefixes: []string{"/app/"}}).Written)
+	if staged, err := add.Output(); err != nil || len(staged) > 0 {
+		t.Errorf("got %v and the staged files %q, want none", err, staged)
 	}
 }
 

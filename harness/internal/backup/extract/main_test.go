@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -96,6 +97,19 @@ func (s *server) deletePrefix(prefix string) {
 	must(s.t, err)
 }
 
+func (s *server) revision() int64 {
+	s.t.Helper()
+	answer, err := s.Get(s.t.Context(), "any")
+	must(s.t, err)
+	return answer.Header.Revision
+}
+
+func (s *server) compact() {
+	s.t.Helper()
+	_, err := s.Compact(s.t.Context(), s.revision(), clientv3.WithCompactPhysical())
+	must(s.t, err)
+}
+
 func (s *server) save() string {
 	s.t.Helper()
 	path := filepath.Join(s.t.TempDir(), "snapshot.db")
@@ -138,12 +152,36 @@ func (s *server) apply(dir string, flags ...string) (string, error) {
 	return string(out), err
 }
 
+var progress = regexp.MustCompile(`(?m)^apply.sh: \d+ of \d+ keys \(\d+%\)\n`)
+
 func (s *server) wantApplied(dir string, created, existing int) {
 	s.t.Helper()
 	want := fmt.Sprintf("Created %d of %d keys. %d existed already.\n", created, created+existing, existing)
-	if got, err := s.apply(dir); err != nil || got != want {
+	if got, err := s.apply(dir); err != nil || progress.ReplaceAllString(got, "") != want {
 		s.t.Fatalf("apply.sh: got %v and %q, want %q", err, got, want)
 	}
+}
+
+func wantText(t testing.TB, got string, wanted ...string) {
+	t.Helper()
+	for _, want := range wanted {
+		if !strings.Contains(got, want) {
+			t.Errorf("got:\n%s\nwant %q in it", got, want)
+		}
+	}
+}
+
+// wantRefusal runs an extraction that must fail, and write nothing.
+func wantRefusal(t testing.TB, o Options, wanted ...string) {
+	t.Helper()
+	dir := t.TempDir()
+	o.Out = filepath.Join(dir, "out")
+	o.Limits = defaultLimits
+	_, err := Run(t.Context(), o)
+	if left, _ := os.ReadDir(dir); err == nil || len(left) > 0 {
+		t.Fatalf("got %v and the files %v, want a refusal and none", err, left)
+	}
+	wantText(t, err.Error(), wanted...)
 }
 
 // extracted runs an extraction into a new directory.

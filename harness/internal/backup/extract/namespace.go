@@ -2,113 +2,184 @@ package extract
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
-	"github.com/etcd-firedrill/firedrill/harness/internal/kube/encryption"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// mayBelongTo reports whether an etcd key may be that of a namespace, of an object in it, or of a definition that it needs.
+// mayBelongTo reports whether an etcd key may be that of a namespace, or of an object in it.
 func mayBelongTo(namespace, key string) bool {
 	folder, name := path.Split(key)
-	isNamespace := name == namespace && strings.HasSuffix(folder, "/namespaces/")
-	return isNamespace || strings.HasSuffix(folder, "/"+namespace+"/") || strings.HasSuffix(folder, manifest.DefinitionFolder)
+	return (name == namespace && strings.HasSuffix(folder, "/namespaces/")) || strings.HasSuffix(folder, "/"+namespace+"/")
 }
 
-// stored is an object as a snapshot has it.
-type stored struct {
-	key     *dataset.Key
-	value   []byte
-	object  *manifest.Object // nil if not even its metadata can be read
-	problem error            // why it cannot be read completely
+// isShared reports whether an etcd key may be that of a definition, on which any namespace can depend.
+func isShared(key string) bool { return strings.Contains(key, manifest.DefinitionFolder) }
+
+// item is an object of the namespace.
+type item struct {
+	fate
+	meta    *manifest.Metadata // of the version before; nil if not even that can be read
+	problem error              // why that version cannot be read completely
+	leftOut Reason             // if it was deleted
 }
 
-func (s *stored) name() string {
-	if s.object == nil {
-		return shown(s.key.Name)
+// before returns the last version before its deletion, or else the backup's, or else the current one.
+func (it *item) before() *dataset.Key { return cmp.Or(it.last, it.backup, it.now) }
+
+func (it *item) name() string {
+	if it.meta == nil {
+		return shown(it.before().Name)
 	}
-	return shown(s.object.String())
+	return shown(it.meta.String())
 }
 
-func (s *stored) isDeleting() bool { return s.object != nil && s.object.GetDeletionTimestamp() != nil }
+// versions are a key in the backup, and its history in the second snapshot. One of them may be nil.
+type versions struct{ old, history *dataset.Key }
 
-// namespace is a namespace in one snapshot. Its maps have the keys of etcd.
+// namespace is a namespace in both snapshots.
 type namespace struct {
-	root        string  // the API server's --etcd-prefix
-	self        *stored // nil if the snapshot lacks the namespace
-	objects     map[string]*stored
-	byName      map[string]*manifest.Object
-	definitions map[string]*dataset.Key
-	decoded     map[string]*stored // the definitions that were needed so far
-	config      *encryption.Config
+	*extraction
+	deletion
+	root          string // the API server's --etcd-prefix
+	self          *item
+	isTerminating bool
+	items         []*item             // in the order of their keys
+	byName        map[string]*item    // by KIND/NAME
+	shared        map[string]versions // by the key without the root
 }
 
-func (n *namespace) read(key *dataset.Key) (*stored, error) {
-	value, err := key.Value()
-	s := &stored{key: key, value: value}
-	if plain, problem := n.config.Decrypt([]byte(key.Name), value); problem != "" {
-		s.problem = errors.New("encrypted: " + problem)
-	} else {
-		s.object, s.problem = manifest.Decode(plain)
+// readNamespace finds the objects of the namespace, and reads their metadata.
+func (x *extraction) readNamespace(ctx context.Context) (*namespace, error) {
+	n := &namespace{extraction: x, byName: map[string]*item{}, shared: map[string]versions{}}
+	if err := n.findSelf(); err != nil {
+		return nil, err
 	}
-	return s, err
-}
-
-// readNamespace decodes the selected keys of a snapshot, and keeps those of the namespace.
-func (x *extraction) readNamespace(ctx context.Context, keys []*dataset.Key) (*namespace, error) {
-	n := &namespace{
-		objects: map[string]*stored{}, byName: map[string]*manifest.Object{}, definitions: map[string]*dataset.Key{},
-		decoded: map[string]*stored{}, config: x.Encryption,
-	}
-	for _, key := range keys {
-		if strings.Contains(key.Name, manifest.DefinitionFolder) {
-			n.definitions[key.Name] = key
-			continue
-		}
+	for old, history := range pairs(x.backup.keys, x.against.keys) {
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		s, err := n.read(key)
-		if err != nil {
-			return nil, err
+		key := keyName(old, history)
+		if rest, ok := strings.CutPrefix(key, n.root); ok && isShared(rest) {
+			n.shared[rest] = versions{old, history}
 		}
-
-		root, isNamespace := strings.CutSuffix(key.Name, "/namespaces/"+x.Namespace)
-		switch {
-		case s.object == nil && !bytes.HasPrefix(s.value, []byte("k8s")): // another client's key
-			continue
-		case isNamespace && (s.object == nil || s.object.GetKind() == "Namespace"):
-			if n.self != nil {
-				return nil, hint.Add(fmt.Errorf("two clusters in the snapshot have the namespace %s, under %s and %s", x.Namespace, shown(n.root+"/"), shown(root+"/")),
-					"choose one with --prefix")
-			}
-			n.self = s
-			n.root = root
-		case s.object != nil && s.object.GetNamespace() != x.Namespace:
+		it := n.self
+		if key != it.before().Name {
+			it = n.readItem(old, history)
+		}
+		if it == nil {
 			continue
 		}
-		n.objects[key.Name] = s
-		if s.object != nil {
-			n.byName[s.object.String()] = s.object
+		n.note(it.fate)
+		n.items = append(n.items, it)
+		if it.meta != nil {
+			n.byName[it.meta.String()] = it
 		}
 	}
-	maps.DeleteFunc(n.objects, func(key string, s *stored) bool { return s != n.self && s.object == nil && n.isClusterScoped(key) })
 	return n, nil
 }
 
-// dropForeign forgets the objects that other clients of etcd, such as Calico, keep outside the API server's prefix. kubectl cannot
-// create them. Unreadable ones stay, because they may belong to another API server of the cluster, as in OpenShift.
-func (n *namespace) dropForeign(root string) {
-	maps.DeleteFunc(n.objects, func(key string, s *stored) bool { return s.problem == nil && !strings.HasPrefix(key, root+"/") })
+// findSelf finds the Namespace, and the revision at which its deletion began.
+func (n *namespace) findSelf() error {
+	for old, history := range pairs(n.backup.keys, n.against.keys) {
+		root, ok := strings.CutSuffix(keyName(old, history), "/namespaces/"+n.Namespace)
+		if !ok {
+			continue
+		}
+		began := n.DeletedAt
+		if began == 0 && old != nil {
+			began = n.backup.Revision + 1 // it is the backup's namespace that comes back
+		}
+		isGoing := current(history) != nil && n.isDeleting(history)
+		it := &item{fate: n.trace(old, history, began, isGoing)}
+		if old == nil && it.last == nil {
+			continue
+		}
+		it.meta, it.problem = n.metadata(it.before())
+		if !n.isObject(it) || (it.meta != nil && it.meta.Kind != "Namespace") {
+			continue
+		}
+		if n.self != nil {
+			return hint.Add(fmt.Errorf("two clusters in the snapshot have the namespace %s, under %s and %s", n.Namespace, shown(n.root+"/"), shown(root+"/")),
+				"choose one with --prefix")
+		}
+		n.self = it
+		n.root = root
+		n.isTerminating = isGoing
+		n.began = cmp.Or(n.DeletedAt, it.deletedAt)
+		n.noteOtherDeletions(history)
+	}
+
+	switch {
+	case n.self != nil:
+		return nil
+	case len(n.Prefixes) > 0:
+		return hint.Add(fmt.Errorf("%w namespace %s under --prefix", ErrNotInBackup, n.Namespace),
+			"with --namespace, --prefix must be the API server's --etcd-prefix, such as /registry/")
+	}
+	return notInBackup("namespace " + n.Namespace)
+}
+
+// noteOtherDeletions compares the deletion that is undone with the others of the Namespace.
+func (n *namespace) noteOtherDeletions(history *dataset.Key) {
+	if n.self.backup != nil && n.isDeleting(n.self.backup) {
+		n.followsDeletion = true
+		n.warn("the namespace was already being deleted at the time of the backup, so an earlier backup may have more objects")
+	}
+	if n.DeletedAt > 0 {
+		return
+	}
+	for v := history; v != nil; v = v.Previous {
+		if v.Deleted != 0 && v.Deleted <= n.backup.Revision && n.self.last == nil {
+			n.followsDeletion = true
+		}
+	}
+	if latest := n.trace(n.self.backup, history, 0, n.isTerminating); latest.deletedAt > n.self.deletedAt {
+		n.warn("the namespace was deleted more than once. This undoes its first deletion after the backup. To undo the last one, pass --deleted-at %d", latest.deletedAt)
+		n.began = cmp.Or(n.began, n.backup.Revision+1) // the first one is compacted
+	}
+}
+
+// isObject reports whether a key is an object of Kubernetes, even if it cannot be read, and not another client's key.
+func (n *namespace) isObject(it *item) bool {
+	return it.meta != nil || bytes.HasPrefix(n.value(it.before()), []byte("k8s"))
+}
+
+// readItem returns nil unless a key is an object of the namespace that has existed since the backup.
+//
+// Other clients of etcd, such as Calico, keep objects outside the API server's prefix, and kubectl cannot create them. Unreadable
+// ones count, because they may belong to another API server of the cluster, as in OpenShift.
+func (n *namespace) readItem(old, history *dataset.Key) *item {
+	key := keyName(old, history)
+	if !mayBelongTo(n.Namespace, key) {
+		return nil
+	}
+	isGoing := current(history) != nil && (n.isTerminating || (n.isDeleting(history) && (old == nil || !n.isDeleting(old))))
+	it := &item{fate: n.trace(old, history, n.began, isGoing)}
+	if it.before() == nil {
+		return nil
+	}
+	it.meta, it.problem = n.metadata(it.before())
+	switch {
+	case !n.isObject(it),
+		it.meta != nil && it.meta.Namespace != n.Namespace,
+		it.meta == nil && n.isClusterScoped(key),
+		it.problem == nil && !strings.HasPrefix(key, n.root+"/"):
+		return nil
+	case isGoing && !n.isTerminating && old != nil:
+		n.warn("%s is still being deleted. Wait until it is gone before you create it", it.name())
+	}
+	return it
 }
 
 // isClusterScoped reports whether a key is ROOT/RESOURCE/NAME or ROOT/GROUP/RESOURCE/NAME. A resource may have the name of the
@@ -116,45 +187,12 @@ func (n *namespace) dropForeign(root string) {
 func (n *namespace) isClusterScoped(key string) bool {
 	rest, ok := strings.CutPrefix(key, n.root+"/")
 	parts := strings.Split(rest, "/")
-	return ok && n.self != nil && (len(parts) == 2 || (len(parts) == 3 && strings.Contains(parts[0], ".")))
+	return ok && (len(parts) == 2 || (len(parts) == 3 && strings.Contains(parts[0], ".")))
 }
 
-// definitionOf returns the definition of the custom resource at ROOT/GROUP/PLURAL/NAMESPACE/NAME, or nil.
-func (n *namespace) definitionOf(s *stored) (_ *stored, err error) {
-	parts := strings.Split(strings.TrimPrefix(s.key.Name, n.root+"/"), "/")
-	if len(parts) != 4 {
-		return nil, nil
-	}
-	name := n.root + manifest.DefinitionFolder + parts[1] + "." + parts[0]
-	if key := n.definitions[name]; key != nil && n.decoded[name] == nil {
-		n.decoded[name], err = n.read(key)
-	}
-	return n.decoded[name], err
-}
-
-// clean returns the manifest of an object, or nil if it cannot be read.
-func (n *namespace) clean(s *stored) (*manifest.Object, error) {
-	if s == nil || s.problem != nil {
-		return nil, nil
-	}
-	definition, err := n.definitionOf(s)
-	if definition == nil {
-		return s.object.Clean(nil), err
-	}
-	return s.object.Clean(definition.object), err
-}
-
-// keys returns the keys of the objects in byte order.
-func (n *namespace) keys() (keys []*dataset.Key) {
-	for _, name := range slices.Sorted(maps.Keys(n.objects)) {
-		keys = append(keys, n.objects[name].key)
-	}
-	return keys
-}
-
-// ownerOf returns the controller of an object as KIND/NAME, or "". lacking says that the namespace does not have it.
-func (n *namespace) ownerOf(o *manifest.Object) (name string, lacking bool) {
-	for _, owner := range o.GetOwnerReferences() {
+// controllerOf returns the controller of an object as KIND/NAME, or "". Its item is nil if the namespace does not have it.
+func (n *namespace) controllerOf(m *manifest.Metadata) (name string, controller *item) {
+	for _, owner := range m.Owners {
 		if owner.Controller == nil || !*owner.Controller {
 			continue
 		}
@@ -163,18 +201,26 @@ func (n *namespace) ownerOf(o *manifest.Object) (name string, lacking bool) {
 			kind += "." + group
 		}
 		name = kind + "/" + owner.Name
-		return name, n.byName[name] == nil || n.byName[name].GetUID() != owner.UID
+		if it := n.byName[name]; it != nil && it.meta.UID == owner.UID {
+			return name, it
+		}
+		return name, nil
 	}
-	return "", false
+	return "", nil
+}
+
+// belongsToPod reports whether a Pod owns an object. It need not be the controller, as with a CiliumEndpoint.
+func belongsToPod(m *manifest.Metadata) bool {
+	return slices.ContainsFunc(m.Owners, func(o metav1.OwnerReference) bool { return o.APIVersion == "v1" && o.Kind == "Pod" })
 }
 
 // unreadableError explains which objects cannot be written.
-func unreadableError(all []*stored) error {
+func unreadableError(all []*item) error {
 	var names []string
-	for _, s := range all {
-		names = append(names, fmt.Sprintf("%s (%v)", s.name(), s.problem))
+	for _, it := range all {
+		names = append(names, fmt.Sprintf("%s (%v)", it.name(), it.problem))
 	}
 	return hint.Add(fmt.Errorf("%s cannot be read: %s", words.Count(len(all), "object"), words.Few(names, 5, len(names))),
-		"pass the API server's --encryption-config from the time of the backup, or leave them out with --skip-unreadable. "+
+		"pass an --encryption-config with the API server's keys from the backup until the deletion, or leave them out with --skip-unreadable. "+
 			"With --prefix instead of --namespace, you can restore their keys unchanged, as values of KMS require")
 }

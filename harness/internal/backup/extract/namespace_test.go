@@ -40,6 +40,7 @@ func wantWarnings(t *testing.T, r Result, wanted ...string) {
 }
 
 func TestNamespaceSelectsAndLeavesOut(t *testing.T) {
+	t.Parallel()
 	unknown, err := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "route.openshift.io/v1", Kind: "Route"}, Raw: []byte("\n\t\n\x01r\x1a\x04shop")}).Marshal()
 	must(t, err)
 	s := startServer(t, "")
@@ -86,19 +87,20 @@ func TestNamespaceSelectsAndLeavesOut(t *testing.T) {
 	if diff := cmp.Diff(want, listed(result)); diff != "" || result.Missing != 1 || result.Unchanged != 2 {
 		t.Errorf("got %d missing and %d unchanged, want 1 and 2 (-want +got):\n%s", result.Missing, result.Unchanged, diff)
 	}
-	wantWarnings(t, result, "Pod/mirror is left out, but its controller Node/n1 is not among", "Secret/generated is left out, and its controller")
+	wantWarnings(t, result, "Pod/mirror is left out, but its controller Node/n1 is not among", "Secret/generated is left out, because its controller")
 
 	o.IncludeOwned = true
 	s.put("/k/namespaces/shop", inJSON("Namespace", "", "shop", deleting, ""))
 	o.Against = s.save()
 	result = extracted(t, o)
 	wantWarnings(t, result, "the namespace is still being deleted")
-	if result.Missing != 6 {
-		t.Errorf("got %s, want the namespace, three ConfigMaps and the two owned objects", result.Text())
+	if result.Missing != 7 {
+		t.Errorf("got %s, want the namespace, four ConfigMaps and the two owned objects", result.Text())
 	}
 }
 
 func TestNamespaceOfOneCluster(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, "")
 	s.put("/a/namespaces/shop", inJSON("Namespace", "", "shop", "", ""))
 	s.put("/b/namespaces/shop", inJSON("Namespace", "", "shop", "", ""))

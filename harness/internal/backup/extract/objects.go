@@ -5,64 +5,61 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"maps"
-	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 
+	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// comparison finds the objects of a namespace that are to be written.
+// comparison finds the objects of a namespace that are to be written, and the commands that bring them back.
 type comparison struct {
-	*extraction
-	was, is    *namespace
-	manifests  []*manifest.Object
-	unreadable []*stored
-	needed     map[string]*stored // the missing definitions of the custom resources among manifests
+	*namespace
+	output      *output
+	unreadable  []*item
+	definitions map[string]*definition // by the key without the root
+}
+
+// definition is a CustomResourceDefinition.
+type definition struct {
+	fate
+	object *manifest.Object // nil if it cannot be read
+	needed bool             // one of its objects is written
 }
 
 // extractNamespace compares the objects, and writes manifests for the missing ones.
-func (x *extraction) extractNamespace(ctx context.Context, out *directory) (err error) {
+func (x *extraction) extractNamespace(ctx context.Context, out *directory) error {
 	x.Unit = "object"
-	c := &comparison{extraction: x, needed: map[string]*stored{}}
-	if c.was, err = x.readNamespace(ctx, x.old); err != nil {
+	n, err := x.readNamespace(ctx)
+	if err != nil {
 		return err
 	}
-	if c.is, err = x.readNamespace(ctx, x.now); err != nil {
-		return err
-	}
-	if c.was.self == nil && len(x.Prefixes) > 0 {
-		return hint.Add(fmt.Errorf("%w namespace %s under --prefix", ErrNotInBackup, x.Namespace),
-			"with --namespace, --prefix must be the API server's --etcd-prefix, such as /registry/")
-	}
-	if c.was.self == nil {
-		return notInBackup("namespace " + x.Namespace)
-	}
-	c.was.dropForeign(c.was.root)
-	c.is.dropForeign(c.was.root)
-	if c.was.self.isDeleting() {
-		x.warn("the namespace was already being deleted at the time of the backup, so an earlier backup may have more objects")
-	}
-	if c.is.self != nil && c.is.self.isDeleting() {
-		x.warn("the namespace is still being deleted, so all its objects count as deleted. Wait until it is gone before you create them")
-		clear(c.is.objects)
+	c := &comparison{namespace: n, output: newOutput(x.Out), definitions: map[string]*definition{}}
+	if n.isTerminating {
+		x.warn("the namespace is still being deleted, so all its objects count as deleted. The commands wait until it is gone")
+		c.output.run(awaitDeletion, "kubectl wait --for delete --timeout 10m namespace/"+x.Namespace)
 	}
 
-	for old, now := range pairs(c.was.keys(), c.is.keys()) {
-		name := cmp.Or(old, now).Name
-		if err := c.compare(c.was.objects[name], c.is.objects[name]); err != nil {
-			return err
+	for _, it := range n.items {
+		if it.last != nil {
+			it.leftOut = c.reasonFromMetadata(it)
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(c.needed)) {
-		if err := c.compare(c.needed[name], nil); err != nil {
-			return err
+	for _, it := range n.items {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		if it.now == nil {
+			c.addDeleted(it)
+		} else {
+			c.compare(it)
 		}
 	}
+	c.addDefinitions()
+	c.warnOfEarlierDeletions()
 
 	if len(c.unreadable) > 0 && !x.SkipUnreadable {
 		if out != nil {
@@ -70,117 +67,169 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) (err 
 		}
 		x.warn("%v", unreadableError(c.unreadable))
 	}
-	return c.write(out)
+	return c.output.write(out, &x.Result)
 }
 
-// compare records how an object differs. One of the two may be nil. Only the fields of a manifest count as a change.
-func (c *comparison) compare(old, now *stored) error {
-	if old != nil && now != nil && now.isDeleting() && !old.isDeleting() {
-		c.warn("%s is still being deleted. Wait until it is gone before you create it", now.name())
-		now = nil
+// reasonFromMetadata returns why a deleted object is left out, as far as its history and its metadata show that.
+func (c *comparison) reasonFromMetadata(it *item) Reason {
+	if reason := c.reasonToLeaveOut(c.deletion, it.fate); reason != "" || it.meta == nil || it == c.self {
+		return reason
 	}
-	was, err := c.was.clean(old)
-	if err != nil {
-		return err
+	controller, _ := c.controllerOf(it.meta)
+	switch {
+	case it.meta.Deleting:
+		return Deleting
+	case c.IncludeOwned:
+		return ""
+	case belongsToPod(it.meta), controller != "":
+		return Owned
 	}
-	is, err := c.is.clean(now)
-	if err != nil {
-		return err
+	return ""
+}
+
+// addDeleted lists a deleted object, and writes it unless there is a reason against that.
+func (c *comparison) addDeleted(it *item) {
+	var o *manifest.Object
+	if it.leftOut == "" {
+		o = c.load(it)
+	} else if it.leftOut == Owned {
+		c.warnOfOwned(it)
 	}
 
-	e := Entry{Name: cmp.Or(old, now).name(), Old: c.encodeIfAsked(was), New: c.encodeIfAsked(is)}
-	switch {
-	case now == nil:
-		e.LeftOut = c.reasonToLeaveOut(old)
-		if c.addMissing(e) {
-			return c.add(old, was)
-		}
-		return nil
-	case old == nil:
-		e.Change = Added
-	case bytes.Equal(old.value, now.value) || (was != nil && reflect.DeepEqual(was, is)):
-		c.Unchanged++
-		return nil
-	default:
-		e.Change = Changed
+	e := c.entryFor(it.fate, it.leftOut)
+	e.Name = it.name()
+	e.Old = c.encodeIfAsked(it.last)
+	if !c.addMissing(e) {
+		return
 	}
-	c.Entries = append(c.Entries, e)
+
+	for _, caveat := range o.Caveats() {
+		c.warn("%s: %s", it.name(), caveat)
+	}
+	d := c.definitionOf(it.last)
+	d.needed = true
+	c.output.add(o, d.object)
+}
+
+// load decodes a deleted object, and sets the reason for which its content leaves it out.
+func (c *comparison) load(it *item) (o *manifest.Object) {
+	if it.problem == nil {
+		o, it.problem = c.decode(it.last)
+	}
+	if d := c.definitionOf(it.last); it.problem == nil && d.object != nil {
+		it.problem = o.UseServedVersion(d.object)
+	}
+	switch {
+	case it.problem != nil:
+		c.unreadable = append(c.unreadable, it)
+		it.leftOut = Unreadable
+	case o.IsFinished():
+		it.leftOut = Finished
+	case o.IsAutomatic(c.find):
+		it.leftOut = Automatic
+	}
+	return o
+}
+
+func (c *comparison) find(name string) *manifest.Object {
+	if it := c.byName[name]; it != nil {
+		return c.object(it.before())
+	}
 	return nil
 }
 
-func (c *comparison) encodeIfAsked(o *manifest.Object) string {
-	if o == nil || !c.ShowValues {
+// warnOfOwned names an object that its controller does not bring back as it was.
+func (c *comparison) warnOfOwned(it *item) {
+	switch name, controller := c.controllerOf(it.meta); {
+	case belongsToPod(it.meta):
+	case controller == nil:
+		c.warn("%s is left out, but its controller %s is not among the namespace's objects. --include-owned writes it", it.name(), shown(name))
+	case it.meta.Kind == "Secret" || it.meta.Kind == "PersistentVolumeClaim":
+		c.warn("%s is left out, because its controller %s creates it. --include-owned writes its old content", it.name(), shown(name))
+	}
+}
+
+// compare records how an object that exists differs. Only the fields of a manifest count as a change.
+func (c *comparison) compare(it *item) {
+	e := Entry{Name: it.name(), Change: Added}
+	if it.backup != nil {
+		if c.areEqual(it.before(), it.now) {
+			c.Unchanged++
+			return
+		}
+		e.Change = Changed
+		e.Old = c.encodeIfAsked(it.before())
+	}
+	e.New = c.encodeIfAsked(it.now)
+	c.Entries = append(c.Entries, e)
+}
+
+func (c *comparison) areEqual(a, b *dataset.Key) bool {
+	if bytes.Equal(c.value(a), c.value(b)) {
+		return true
+	}
+	was := c.cleaned(a)
+	is := c.cleaned(b)
+	return was != nil && is != nil && reflect.DeepEqual(was.Object, is.Object)
+}
+
+// cleaned returns the manifest of a version, or nil if it cannot be read.
+func (c *comparison) cleaned(key *dataset.Key) *manifest.Object {
+	o := c.object(key)
+	if o != nil {
+		o.Clean(c.definitionOf(key).object)
+	}
+	return o
+}
+
+func (c *comparison) encodeIfAsked(key *dataset.Key) string {
+	if !c.ShowValues {
+		return ""
+	}
+	o := c.cleaned(key)
+	if o == nil {
 		return ""
 	}
 	text, _ := json.Marshal(o.Object) // it has only the types of JSON
 	return string(text)
 }
 
-// reasonToLeaveOut returns "" for an object that is to be written.
-func (c *comparison) reasonToLeaveOut(s *stored) Reason {
-	switch {
-	case s.key.Leased && !c.IncludeLeased:
-		return Leased
-	case s.isDeleting() && s != c.was.self:
-		return Deleting
-	case s.object != nil && !c.IncludeOwned && c.checkOwned(s):
-		return Owned
-	case s.problem != nil:
-		c.unreadable = append(c.unreadable, s)
-		return Unreadable
-	case s.object.IsFinished():
-		return Finished
-	case s.object.IsAutomatic(func(name string) *manifest.Object { return c.was.byName[name] }):
-		return Automatic
+// definitionOf returns the definition of the custom resource at ROOT/GROUP/PLURAL/NAMESPACE/NAME. It is empty for other keys.
+func (c *comparison) definitionOf(key *dataset.Key) *definition {
+	name := ""
+	if parts := strings.Split(strings.TrimPrefix(key.Name, c.root+"/"), "/"); len(parts) == 4 {
+		name = manifest.DefinitionFolder + parts[1] + "." + parts[0]
 	}
-	return ""
+	if c.definitions[name] == nil {
+		v := c.shared[name]
+		d := &definition{fate: c.trace(v.old, v.history, 0, false)}
+		d.object = c.object(cmp.Or(d.now, d.last))
+		c.definitions[name] = d
+	}
+	return c.definitions[name]
 }
 
-// checkOwned reports whether an object has a controller, and warns if that may not bring the object back.
-func (c *comparison) checkOwned(s *stored) bool {
-	owner, lacking := c.was.ownerOf(s.object)
-	switch {
-	case lacking:
-		c.warn("%s is left out, but its controller %s is not among the namespace's objects, so nothing may create it again", s.name(), shown(owner))
-	case owner != "" && s.object.HasData():
-		c.warn("%s is left out, and its controller %s may create it again without its old content", s.name(), shown(owner))
-	}
-	return owner != ""
-}
-
-// add adds the manifest of an object to the output.
-func (c *comparison) add(s *stored, o *manifest.Object) error {
-	c.manifests = append(c.manifests, o)
-	if caveat := o.Caveat(); caveat != "" {
-		c.warn("%s: %s", s.name(), caveat)
-	}
-	definition, err := c.was.definitionOf(s)
-	if definition != nil && c.is.definitions[definition.key.Name] == nil {
-		c.needed[definition.key.Name] = definition
-	}
-	return err
-}
-
-func (c *comparison) write(out *directory) error {
-	if out == nil {
-		return nil
-	}
-	files, err := manifest.Files(c.manifests)
-	if err != nil {
-		return err
-	}
-	hasDefinitions := false
-	for name, text := range files {
-		hasDefinitions = hasDefinitions || filepath.Dir(name) == manifest.DefinitionsDir
-		if err := out.write(name, text, 0o600); err != nil {
-			return err
+// addDefinitions writes the missing definitions of the custom resources that are written.
+func (c *comparison) addDefinitions() {
+	for _, name := range slices.Sorted(maps.Keys(c.definitions)) {
+		if d := c.definitions[name]; d.needed && d.now == nil && d.last != nil {
+			it := &item{fate: d.fate}
+			it.meta, it.problem = c.metadata(d.last)
+			c.addDeleted(it)
 		}
 	}
+}
 
-	if hasDefinitions {
-		dir := words.Quote(filepath.Join(c.Out, manifest.DefinitionsDir))
-		c.Commands = []string{"kubectl create -f " + dir, "kubectl wait --for condition=Established -f " + dir}
+// warnOfEarlierDeletions names the objects of the backup that come back, although they did not go with the namespace.
+func (c *comparison) warnOfEarlierDeletions() {
+	var names []string
+	for _, it := range c.items {
+		if it.now == nil && it.leftOut == "" && it.deletedAt < c.self.deletedAt && (it.deletedAt > 0 || c.self.deletedAt > c.against.facts.Compacted) {
+			names = append(names, it.name())
+		}
 	}
-	c.Commands = append(c.Commands, "kubectl create -f "+words.Quote(c.Out))
-	return nil
+	if len(names) > 0 && c.DeletedAt == 0 {
+		c.warn("these objects are written, although they were deleted before the namespace: %s. To leave them out, pass --deleted-at %d",
+			words.Few(names, 5, len(names)), c.self.deletedAt)
+	}
 }

@@ -2,6 +2,7 @@ package extract
 
 import (
 	"bytes"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -12,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
@@ -31,6 +34,8 @@ type history struct {
 	*rand.Rand
 	keys  []string
 	lease clientv3.LeaseID
+
+	compacts bool
 }
 
 func (h *history) text(maxPieces int) (text string) {
@@ -67,7 +72,7 @@ func (h *history) write(steps int) {
 			_, err = h.Delete(ctx, key)
 		case n < 96:
 			h.deletePrefix(key)
-		default:
+		case h.compacts:
 			h.compactAt(key, n%2 == 0)
 		}
 		must(h.t, err)
@@ -104,15 +109,19 @@ func checkHistory(t *testing.T, seed uint64) {
 	lease, err := h.Grant(t.Context(), 3600)
 	must(t, err)
 	h.lease = lease.ID
+	h.compacts = true
 	for range 150 {
 		h.keys = append(h.keys, []string{selected[0], selected[0], selected[1], "/app", "/other/"}[h.IntN(5)]+h.text(3))
 	}
 	h.write(500)
 	backup := h.save()
+	saved := h.revision()
+	h.compacts = seed%2 == 0
 	h.write(150)
 	against := h.save()
 	old := startServer(t, backup).getSelected()
 	now := h.getSelected()
+	last := h.lastValues(saved, old, now)
 
 	o := Options{Backup: backup, Prefixes: selected, ShowValues: true}
 	if diff := cmp.Diff(wantedEntries(old, nil, Found), extracted(t, o).Entries); diff != "" {
@@ -121,11 +130,13 @@ func checkHistory(t *testing.T, seed uint64) {
 	o.Against = against
 	o.Limits = Limits{Operations: 4 + h.IntN(10), RequestBytes: DefaultRequestBytes}
 	result := extracted(t, o)
-	if diff := cmp.Diff(wantedEntries(old, now, Deleted), result.Entries); diff != "" {
+	got := slices.DeleteFunc(slices.Clone(result.Entries), func(e Entry) bool { return e.Origin == CreatedSince && e.LeftOut != "" })
+	if diff := cmp.Diff(wantedEntries(last, now, Deleted), got, cmpopts.IgnoreFields(Entry{}, "DeletedAt", "Origin")); diff != "" {
 		t.Errorf("the differences (-etcdctl +extract):\n%s", diff)
 	}
 
 	// Clients create some keys again before the operator applies the files.
+	old = last
 	var missing []string
 	for _, key := range slices.Sorted(maps.Keys(old)) {
 		if _, exists := now[key]; !exists && old[key].Lease == 0 {
@@ -157,6 +168,44 @@ func checkHistory(t *testing.T, seed uint64) {
 	if text := result.Text(); strings.ContainsAny(text, "\x1b\r\x00\u202e") {
 		t.Errorf("got control characters in %q, want them escaped", text)
 	}
+}
+
+// lastValues returns the keys of the backup, with the last values of those that were deleted since, and the new keys that went
+// with them. It asks etcd for each revision that is not compacted.
+func (h *history) lastValues(saved int64, old, now map[string]record) map[string]record {
+	last := maps.Clone(old)
+	deletedAt := map[string]int64{}
+	var before map[string]record
+	for revision, end := saved, h.revision(); revision <= end; revision++ {
+		answer, err := h.Get(h.t.Context(), "", clientv3.WithPrefix(), clientv3.WithRev(revision))
+		if errors.Is(err, rpctypes.ErrCompacted) {
+			continue
+		}
+		must(h.t, err)
+		state := map[string]record{}
+		for _, kv := range answer.Kvs {
+			if key := string(kv.Key); strings.HasPrefix(key, selected[0]) || strings.HasPrefix(key, selected[1]) {
+				state[key] = record{Key: kv.Key, Value: kv.Value, Lease: kv.Lease}
+			}
+		}
+		for key, was := range before {
+			if _, exists := state[key]; !exists {
+				last[key], deletedAt[key] = was, revision
+			}
+		}
+		before = state
+	}
+
+	together := map[int64]bool{}
+	for key := range old {
+		if now[key].Key == nil && last[key].Lease == 0 {
+			together[deletedAt[key]] = true
+		}
+	}
+	maps.DeleteFunc(last, func(key string, r record) bool {
+		return old[key].Key == nil && (now[key].Key != nil || r.Lease != 0 || !together[deletedAt[key]])
+	})
+	return last
 }
 
 func wantedEntries(old, now map[string]record, missing Change) (entries []Entry) {

@@ -1,14 +1,8 @@
 package extract
 
 import (
-	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/etcd-firedrill/firedrill/harness"
-	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Result is what an extraction has found and written.
@@ -18,7 +12,8 @@ type Result struct {
 	Unit      string    `json:"unit"` // "key" or "object"
 	Entries   []Entry   `json:"entries"`
 	Unchanged int       `json:"unchanged"`
-	Missing   int       `json:"missing"`           // how many the output creates
+	Missing   int       `json:"missing"` // how many the output creates
+	Review    []Review  `json:"review,omitempty"`
 	Written   string    `json:"written,omitempty"` // the directory
 	Commands  []string  `json:"commands,omitempty"`
 	Warnings  []string  `json:"warnings,omitempty"`
@@ -38,6 +33,26 @@ type Entry struct {
 	LeftOut Reason `json:"left_out,omitempty"`
 	Old     string `json:"old,omitempty"` // only with Options.ShowValues
 	New     string `json:"new,omitempty"`
+
+	DeletedAt int64  `json:"deleted_at,omitempty"` // the revision at which its deletion began, if the history shows it
+	Origin    Origin `json:"origin,omitempty"`
+}
+
+// Origin says where the value of a deleted key comes from. It is empty if the history has the same value as the backup.
+type Origin string
+
+// The origins.
+const (
+	FromBackup   Origin = "backup" // the history has no value
+	ChangedSince Origin = "changed"
+	CreatedSince Origin = "created"
+)
+
+// Review is a file whose objects may repeat finished work. Result.Commands does not create them.
+type Review struct {
+	Kind    string `json:"kind"`
+	Objects int    `json:"objects"`
+	Command string `json:"command,omitempty"`
 }
 
 // Change says what has happened to a key since the backup.
@@ -62,6 +77,8 @@ const (
 	Finished   Reason = "finished"
 	Deleting   Reason = "deleting"
 	Unreadable Reason = "unreadable"
+	Separate   Reason = "separate"
+	Earlier    Reason = "earlier"
 )
 
 func (r Reason) explain() string {
@@ -69,13 +86,17 @@ func (r Reason) explain() string {
 	case Leased:
 		return "with a lease; --include-leased creates them without one"
 	case Owned:
-		return "owned by a controller; --include-owned creates them without their owner"
+		return "owned by a controller or a Pod; --include-owned creates them without their owner"
 	case Automatic:
 		return "that Kubernetes creates by itself"
 	case Finished:
 		return "that had finished, and would run again"
 	case Deleting:
 		return "whose deletion had begun before the backup"
+	case Separate:
+		return "created after the backup, and not deleted with the others; --deleted-at REVISION includes what existed until then"
+	case Earlier:
+		return "deleted before the revision of --deleted-at"
 	}
 	return "that cannot be read"
 }
@@ -103,65 +124,22 @@ func shown(text string) string {
 	return quoted
 }
 
-// Text returns the result for people, without its warnings.
-func (r Result) Text() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "backup   %s\n", r.From)
-	if r.To != nil {
-		fmt.Fprintf(&b, "against  %s\n", r.To)
-	}
-	b.WriteString("\n")
+func (r *Result) hasWork() bool { return r.Missing > 0 }
 
-	changes := map[Change]int{}
-	leftOut := map[Reason]int{}
+// count returns how many entries are left out for a reason.
+func (r *Result) count(reason Reason) (n int) {
 	for _, e := range r.Entries {
-		changes[e.Change]++
-		fmt.Fprintf(&b, "%-8s %s", e.Change, e.Name)
-		if e.LeftOut != "" {
-			leftOut[e.LeftOut]++
-			fmt.Fprintf(&b, " (left out: %s)", e.LeftOut)
+		if e.LeftOut == reason {
+			n++
 		}
-		if e.Old != "" {
-			fmt.Fprintf(&b, "\n         - %s", e.Old)
-		}
-		if e.New != "" {
-			fmt.Fprintf(&b, "\n         + %s", e.New)
-		}
-		b.WriteString("\n")
 	}
-	if len(r.Entries) > 0 {
-		b.WriteString("\n")
-	}
-
-	if r.To == nil {
-		fmt.Fprintf(&b, "%s found.\n", words.Count(changes[Found], r.Unit))
-	} else {
-		fmt.Fprintf(&b, "%s deleted, %s changed, %s added, %s unchanged.\n",
-			words.Count(changes[Deleted], r.Unit), words.Number(changes[Changed]), words.Number(changes[Added]), words.Number(r.Unchanged))
-	}
-	for _, reason := range slices.Sorted(maps.Keys(leftOut)) {
-		fmt.Fprintf(&b, "Left out: %s %s.\n", words.Count(leftOut[reason], r.Unit), reason.explain())
-	}
-	b.WriteString(r.nextStep())
-	return harness.Printable(b.String())
+	return n
 }
 
-func (r Result) nextStep() string {
-	missing := words.Count(r.Missing, r.Unit)
-	switch {
-	case r.Missing == 0:
-		return "There is nothing to create, so nothing was written.\n"
-	case r.Written == "":
-		return "Nothing was written. Add --out DIRECTORY to get the files that create " + missing + ".\n"
+// dropCommands removes the commands, because their files were not written.
+func (r *Result) dropCommands() {
+	r.Commands = nil
+	for i := range r.Review {
+		r.Review[i].Command = ""
 	}
-	return fmt.Sprintf("Wrote %s to %s. The files are not encrypted, so delete them afterwards.\nThis creates what is missing, and overwrites nothing:\n\n  %s\n",
-		missing, shown(r.Written), strings.Join(r.Commands, "\n  "))
-}
-
-func (s Snapshot) String() string {
-	text := fmt.Sprintf("%s, revision %d", s.Name, s.Revision)
-	if len(s.Members) > 0 {
-		text += ", members " + strings.Join(s.Members, " ")
-	}
-	return strings.ReplaceAll(text, "\n", `\n`)
 }

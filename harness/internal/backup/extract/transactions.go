@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/etcd/dataset"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // Limits are etcd's --max-txn-ops and --max-request-bytes.
@@ -137,5 +138,19 @@ func (x *extraction) writeTransactions(ctx context.Context, out *directory, keys
 	if err := flush(); err != nil {
 		return err
 	}
-	return out.write(applyFile, []byte(strings.Replace(applyScript, "total=0", "total="+strconv.Itoa(len(keys)), 1)), 0o700)
+	return out.write(applyFile, []byte(x.script(len(keys))), 0o700)
+}
+
+// script returns apply.sh for the cluster of the newer snapshot.
+func (x *extraction) script(keys int) string {
+	cluster := x.backup.facts
+	if x.To != nil {
+		cluster = x.against.facts
+	}
+	return strings.NewReplacer(
+		"\ntotal=0", "\ntotal="+strconv.Itoa(keys),
+		"\nrevision=0", "\nrevision="+strconv.FormatInt(cluster.Revision, 10),
+		"\nmember_ids=''", "\nmember_ids="+words.SingleQuote(strings.Join(cluster.MemberIDs, "\n")),
+		"\nmember_names=''", "\nmember_names="+words.SingleQuote(strings.Join(cluster.Members, "\n")),
+	).Replace(applyScript)
 }

@@ -22,7 +22,15 @@ func generated(t testing.TB, keys, valueBytes int) string {
 	return path
 }
 
+// reach writes until the server has the revision of a generated snapshot, as apply.sh requires.
+func (s *server) reach(revision int64) {
+	for range revision - s.revision() {
+		s.put("/other", "")
+	}
+}
+
 func TestTransactionsRespectEtcdsLimits(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		limits           Limits
 		keys, valueBytes int
@@ -34,6 +42,7 @@ func TestTransactionsRespectEtcdsLimits(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := startServer(t, "", fmt.Sprint("--max-txn-ops=", c.limits.Operations), fmt.Sprint("--max-request-bytes=", c.limits.RequestBytes))
 			result := extracted(t, Options{Backup: generated(t, c.keys, c.valueBytes), Prefixes: []string{"/app/"}, Limits: c.limits})
+			s.reach(result.From.Revision)
 			s.wantApplied(result.Written, c.keys, 0)
 			if got := len(s.get("/app/")); got != c.keys {
 				t.Errorf("got %d keys, want %d", got, c.keys)
@@ -43,6 +52,7 @@ func TestTransactionsRespectEtcdsLimits(t *testing.T) {
 }
 
 func TestLargeValuesStopNoOtherKey(t *testing.T) {
+	t.Parallel()
 	const large = maxClientBytes + 1000
 	roomy := startServer(t, "", fmt.Sprint("--max-request-bytes=", 2*large))
 	c, err := clientv3.New(clientv3.Config{Endpoints: roomy.Endpoints(), MaxCallSendMsgSize: 2 * large})
@@ -57,7 +67,15 @@ func TestLargeValuesStopNoOtherKey(t *testing.T) {
 		t.Errorf("got the warnings %q, want one about /app/a", got)
 	}
 
-	if out, err := startServer(t, "").apply(result.Written); err == nil || !strings.Contains(out, "Created 2 of 3 keys") || strings.Contains(out, "xxx") {
+	strict := startServer(t, "")
+	script := filepath.Join(result.Written, applyFile)
+	const before36 = `case $* in *--max-request-bytes*) exit 1 ;; esac; exec "$@"`
+	old, _ := exec.Command("sh", script, "--restored-since", "sh", "-c", before36, "sh", strict.etcdctl(), strict.endpointFlag()).CombinedOutput()
+	wantText(t, string(old), "etcdctl 3.6 or later", "Created 2 of 3 keys")
+	strict.deletePrefix("/app/")
+
+	output, err := exec.Command("sh", script, "--restored-since", strict.etcdctl(), strict.endpointFlag()).CombinedOutput()
+	if out := string(output); err == nil || !strings.Contains(out, "Created 2 of 3 keys") || strings.Contains(out, "xxx") {
 		t.Errorf("with etcd's default limit: got %v and %.500q, want a failure after two keys, and no value", err, out)
 	}
 	roomy.deletePrefix("/app/a")
@@ -65,6 +83,7 @@ func TestLargeValuesStopNoOtherKey(t *testing.T) {
 }
 
 func TestLeasedKeysAreCreatedOnlyOnRequest(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, "")
 	lease, err := s.Grant(t.Context(), 3600)
 	must(t, err)
@@ -80,8 +99,10 @@ func TestLeasedKeysAreCreatedOnlyOnRequest(t *testing.T) {
 }
 
 func TestApplyFailsUnlessEveryKeyExists(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, "")
 	backup := generated(t, 2, 10)
+	s.reach(3)
 	for name, damage := range map[string]func(file string) error{
 		"a file is missing": os.Remove,
 		"a file is empty":   func(file string) error { return os.Truncate(file, 0) },
@@ -103,7 +124,17 @@ func TestApplyFailsUnlessEveryKeyExists(t *testing.T) {
 	}
 }
 
+func TestApplyShowsProgress(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, "")
+	s.reach(3)
+	out, err := s.apply(extracted(t, Options{Backup: generated(t, 2, 10), Prefixes: []string{"/app/"}, Limits: Limits{1, DefaultRequestBytes}}).Written)
+	must(t, err)
+	wantText(t, out, "apply.sh: 1 of 2 keys (50%)\nCreated 2 of 2 keys")
+}
+
 func TestApplyRefusesATerminal(t *testing.T) {
+	t.Parallel()
 	const terminal = `cut -b -4095 | "$@" 2>&1 | awk '{ print $0 "\r" }'` // what `ssh -tt` does to the lines
 	s := startServer(t, "")
 	script := filepath.Join(extracted(t, Options{Backup: generated(t, 1, 6000), Prefixes: []string{"/app/"}}).Written, applyFile)
@@ -114,14 +145,18 @@ func TestApplyRefusesATerminal(t *testing.T) {
 }
 
 func TestApplyNeedsOnlyThePrefixAndEndsWithoutEtcd(t *testing.T) {
+	t.Parallel()
 	s := startServer(t, "", "--bcrypt-cost=4")
+	s.put("/app/a", "1")
+	backup := s.save()
+	s.deletePrefix("/app/")
 	for _, line := range []string{
 		"user add root:root", "user grant-role root root", "user add app:app", "role add app", "user grant-role app app",
 		"role grant-permission app readwrite /app/ --prefix", "auth enable",
 	} {
 		runTool(t, "etcdctl", append(strings.Fields(line), s.endpointFlag())...)
 	}
-	dir := extracted(t, Options{Backup: generated(t, 2, 10), Prefixes: []string{"/app/"}}).Written
+	dir := extracted(t, Options{Backup: backup, Prefixes: []string{"/app/"}}).Written
 	if out, err := s.apply(dir, "--user=app:app"); err != nil {
 		t.Errorf("got %v and %q, want success", err, out)
 	}

@@ -264,3 +264,42 @@ func TestAnEmptyObjectIsAFailedBackupUnlessItStandsForAFolder(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOtherBackupsOfABucketFollowTheNewest(t *testing.T) {
+	content := good(t, 3)
+	q := mockS3(t, func(w http.ResponseWriter, r *http.Request) {
+		switch {
+		case r.URL.Query().Has("location"):
+			fmt.Fprint(w, "<LocationConstraint/>")
+		case r.URL.Query().Has("prefix"):
+			fmt.Fprint(w, "<ListBucketResult>")
+			for day := 1; day <= 3; day++ {
+				fmt.Fprintf(w, "<Contents><Key>etcd-%d.db</Key><Size>%d</Size><LastModified>2026-01-0%[1]dT00:00:00Z</LastModified></Contents>", day, len(content))
+			}
+			fmt.Fprint(w, "</ListBucketResult>")
+		default:
+			http.ServeContent(w, r, "", time.Now(), bytes.NewReader(content))
+		}
+	})
+	newest, err := Locate(t.Context(), "s3://backups/", q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer newest.Close()
+
+	got := newest.Object
+	for other, err := range newest.Others(t.Context()) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := other.Fetch(t.Context(), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c.File.Close()
+		got += " " + other.Object
+	}
+	if want := "etcd-3.db etcd-2.db etcd-1.db"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}

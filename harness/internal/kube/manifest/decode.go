@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
@@ -23,18 +24,23 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor"
-	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
+	"k8s.io/apimachinery/pkg/types"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 )
 
 // Object is an object of the API.
-type Object struct{ unstructured.Unstructured }
+type Object struct {
+	unstructured.Unstructured      // without the managed fields
+	HasUnknownFields          bool // the stored value has fields that this program's types lack, outside the status
+	managers                  []manager
+}
 
 // String returns the object's kind and name, as in Deployment.apps/web.
-func (o *Object) String() string { return o.kind() + "/" + o.GetName() }
+func (o *Object) String() string { return o.Kind() + "/" + o.GetName() }
 
-// kind returns the kind with its group, as in Deployment.apps.
-func (o *Object) kind() string { return o.GroupVersionKind().GroupKind().String() }
+// Kind returns the kind with its group, as in Deployment.apps.
+func (o *Object) Kind() string { return o.GroupVersionKind().GroupKind().String() }
 
 var scheme = sync.OnceValue(func() *runtime.Scheme {
 	s := runtime.NewScheme()
@@ -52,48 +58,116 @@ var (
 	errUndecodable = errors.New("it cannot be decoded")
 )
 
-// Decode reads a decrypted value in protobuf, JSON or CBOR. For a type that is not linked, it returns an error together with the
-// object's metadata.
-func Decode(value []byte) (*Object, error) {
-	if bytes.HasPrefix(value, []byte("k8s\x00")) {
-		return decodeProtobuf(value)
+const (
+	protobufMagic = "k8s\x00"
+	cborMagic     = "\xd9\xd9\xf7"
+)
+
+// Metadata identifies an object. It takes much less time and memory than an Object.
+type Metadata struct {
+	Kind            string // with its group, as in Deployment.apps
+	Namespace, Name string
+	UID             types.UID
+	Labels          map[string]string
+	Owners          []metav1.OwnerReference
+	Deleting        bool // it has a deletionTimestamp
+}
+
+// String returns the kind and the name, as Object.String does.
+func (m *Metadata) String() string { return m.Kind + "/" + m.Name }
+
+// DecodeMetadata reads the metadata of a decrypted value. For a type that Decode cannot read, it also returns an error.
+func DecodeMetadata(value []byte) (_ *Metadata, problem error) {
+	var m metav1.PartialObjectMetadata
+	if rest, ok := bytes.CutPrefix(value, []byte(protobufMagic)); ok {
+		var envelope runtime.Unknown
+		if envelope.Unmarshal(rest) != nil || m.Unmarshal(envelope.Raw) != nil {
+			return nil, errUndecodable
+		}
+		m.SetGroupVersionKind(envelope.GroupVersionKind())
+		if !scheme().Recognizes(m.GroupVersionKind()) {
+			problem = fmt.Errorf("it is stored as %s, which firedrill cannot decode", envelope.APIVersion)
+		}
+	} else if bytes.HasPrefix(value, []byte(cborMagic)) {
+		o, err := Decode(value)
+		if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &m) != nil {
+			return nil, errNoObject
+		}
+	} else if json.Unmarshal(value, &m) != nil || m.Kind == "" || m.Name == "" {
+		return nil, errNoObject
 	}
-	var decoder runtime.Decoder = unstructured.UnstructuredJSONScheme
-	if bytes.HasPrefix(value, []byte("\xd9\xd9\xf7")) {
-		decoder = cbor.NewSerializer(scheme(), scheme())
+	return &Metadata{
+		Kind: m.GroupVersionKind().GroupKind().String(), Namespace: m.Namespace, Name: m.Name, UID: m.UID, Labels: m.Labels,
+		Owners: m.OwnerReferences, Deleting: m.DeletionTimestamp != nil,
+	}, problem
+}
+
+// Decode reads a decrypted value in protobuf, JSON or CBOR.
+func Decode(value []byte) (*Object, error) {
+	if rest, ok := bytes.CutPrefix(value, []byte(protobufMagic)); ok {
+		return decodeProtobuf(rest)
 	}
 	o := new(Object)
-	if _, _, err := decoder.Decode(value, nil, &o.Unstructured); err != nil || o.GetName() == "" {
+	var err error
+	if bytes.HasPrefix(value, []byte(cborMagic)) {
+		_, _, err = cbor.NewSerializer(scheme(), scheme()).Decode(value, nil, &o.Unstructured)
+	} else {
+		err = utiljson.Unmarshal(value, &o.Object)
+	}
+	if err != nil || o.GetKind() == "" || o.GetName() == "" {
 		return nil, errNoObject
 	}
 	if o.GetAPIVersion() == definitionGroup+"/v1beta1" {
 		o.upgradeDefinition()
 	}
+	o.takeManagers()
 	return o, nil
 }
 
+// message is a built-in object.
+type message interface {
+	metav1.Object
+	Marshal() ([]byte, error)
+	Unmarshal([]byte) error
+}
+
 func decodeProtobuf(value []byte) (*Object, error) {
-	codec := protobuf.NewSerializer(scheme(), scheme())
-	typed, kind, problem := codec.Decode(value, nil, nil)
-	if runtime.IsNotRegisteredError(problem) {
-		var envelope runtime.Unknown
-		metadata := new(metav1.PartialObjectMetadata)
-		if _, _, err := codec.Decode(value, nil, &envelope); err != nil || metadata.Unmarshal(envelope.Raw) != nil {
-			return nil, errUndecodable
-		}
-		typed = metadata
-		problem = fmt.Errorf("it is stored as %s, which firedrill cannot decode", kind.GroupVersion())
-	} else if problem != nil {
+	var envelope runtime.Unknown
+	if envelope.Unmarshal(value) != nil {
 		return nil, errUndecodable
 	}
-
-	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(typed)
+	empty, _ := scheme().New(envelope.GroupVersionKind()) // nil for an unknown type
+	typed, ok := empty.(message)
+	if !ok || typed.Unmarshal(envelope.Raw) != nil {
+		return nil, errUndecodable
+	}
+	known, err := typed.Marshal()
 	if err != nil {
 		return nil, errUndecodable
 	}
-	o := &Object{unstructured.Unstructured{Object: fields}}
-	o.SetGroupVersionKind(*kind)
-	return o, problem
+
+	o := &Object{HasUnknownFields: lacksFields(known, envelope.Raw, statusField(typed)), managers: managersOf(typed.GetManagedFields())}
+	typed.SetManagedFields(nil)
+	if o.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(typed); err != nil {
+		return nil, errUndecodable
+	}
+	o.SetGroupVersionKind(envelope.GroupVersionKind())
+	return o, nil
+}
+
+// Map returns the map at a path without copying it, or nil.
+func (o *Object) Map(path ...string) map[string]any { return mapAt(o.Object, path...) }
+
+// Text returns the string at a path, or "".
+func (o *Object) Text(path ...string) string {
+	text, _, _ := unstructured.NestedString(o.Object, path...)
+	return text
+}
+
+// List returns the maps in the list at a path without copying them.
+func (o *Object) List(path ...string) []map[string]any {
+	list, _, _ := unstructured.NestedFieldNoCopy(o.Object, path...)
+	return mapsIn(list)
 }
 
 // mapAt returns the map at a path without copying it, or nil.

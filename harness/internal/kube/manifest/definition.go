@@ -1,6 +1,9 @@
 package manifest
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+)
 
 const (
 	definitionGroup = "apiextensions.k8s.io"
@@ -50,4 +53,22 @@ func (o *Object) statusIsData(version string) bool {
 	return slices.ContainsFunc(mapsIn(mapAt(o.Object, "spec")["versions"]), func(v map[string]any) bool {
 		return v["name"] == version && mapAt(v, "subresources", "status") == nil
 	})
+}
+
+// UseServedVersion gives a custom resource a version that its definition serves. It fails if only a webhook can convert it.
+func (o *Object) UseServedVersion(definition *Object) error {
+	kind := o.GroupVersionKind()
+	versions := definition.List("spec", "versions")
+	if !slices.ContainsFunc(versions, func(v map[string]any) bool { return v["name"] == kind.Version && v["served"] == false }) {
+		return nil
+	}
+	i := slices.IndexFunc(versions, func(v map[string]any) bool { return v["served"] == true && v["storage"] == true })
+	if i < 0 {
+		i = slices.IndexFunc(versions, func(v map[string]any) bool { return v["served"] == true })
+	}
+	if i < 0 || definition.Text("spec", "conversion", "strategy") == "Webhook" {
+		return fmt.Errorf("it is stored as %s, which is not served, and firedrill cannot convert it", kind.GroupVersion())
+	}
+	o.SetAPIVersion(fmt.Sprint(kind.Group, "/", versions[i]["name"])) // the strategy None changes nothing else
+	return nil
 }

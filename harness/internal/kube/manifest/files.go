@@ -5,19 +5,21 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"path"
-	"runtime"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
-
-	"github.com/etcd-firedrill/firedrill/harness/internal/system/crew"
 )
 
 // DefinitionsDir is the subdirectory for CustomResourceDefinitions. kubectl must wait for them before it creates their objects.
 const DefinitionsDir = "definitions"
+
+// The results of FileName for a Namespace, and for its default ServiceAccount.
+const (
+	NamespaceFile      = "01-namespace"
+	DefaultAccountFile = "04-serviceaccount-default"
+)
 
 // order lists the kinds so that an object finds what it needs. A quota is last, because it refuses objects until its controller
 // has counted the usage.
@@ -30,65 +32,61 @@ var order = []string{
 
 const otherKinds = "*"
 
-// Files returns a file for each kind, by its relative path. kubectl reads a directory in the order of the names.
-func Files(objects []*Object) (map[string][]byte, error) {
-	groups := map[string][]*Object{}
-	for _, o := range objects {
-		groups[o.fileName()] = append(groups[o.fileName()], o)
+// FileName returns the relative path of the file for the object's kind, without an extension. kubectl reads a directory in the
+// order of the names.
+func (o *Object) FileName() string {
+	name := SafeName(o.Kind())
+	switch {
+	case o.Kind() == definitionKind:
+		return path.Join(DefinitionsDir, name)
+	case o.String() == defaultAccount:
+		return DefaultAccountFile
 	}
-	files := map[string][]byte{}
-	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		text, extension, err := encode(groups[name])
-		if err != nil {
-			return nil, err
-		}
-		files[name+extension] = text
-	}
-	return files, nil
+	return fmt.Sprintf("%02d-%s", cmp.Or(1+slices.Index(order, o.Kind()), 1+slices.Index(order, otherKinds)), name)
 }
 
-func (o *Object) fileName() string {
-	name := strings.Map(func(r rune) rune {
+// SafeName turns a kind or a name into a part of a file's name.
+func SafeName(text string) string {
+	return fmt.Sprintf("%.200s", strings.Map(func(r rune) rune {
 		if (r >= 'a' && r <= 'z') || (r >= '0' && r <= '9') || r == '.' {
 			return r
 		}
 		return '-'
-	}, strings.ToLower(o.kind()))
-	switch {
-	case o.kind() == definitionKind:
-		return path.Join(DefinitionsDir, name)
-	case o.String() == defaultAccount: // see Caveat
-		name += "-default"
-	}
-	return fmt.Sprintf("%02d-%.200s", cmp.Or(1+slices.Index(order, o.kind()), 1+slices.Index(order, otherKinds)), name)
+	}, strings.ToLower(text)))
 }
 
-// encode writes YAML. It writes JSON if YAML would not give the same objects back, as happens with some control characters.
-func encode(objects []*Object) (text []byte, extension string, err error) {
-	asJSON := make([][]byte, len(objects))
-	asYAML := make([][]byte, len(objects)) // nil for an object that YAML changes
-	for i, o := range objects {
-		if asJSON[i], err = json.Marshal(o.Object); err != nil {
-			return nil, "", fmt.Errorf("encode %q as JSON", o)
+// File collects objects of one kind. It keeps only their text.
+type File struct {
+	Kind      string
+	documents [][]byte // in JSON
+}
+
+// Len returns the number of objects.
+func (f *File) Len() int { return len(f.documents) }
+
+// Add appends an object.
+func (f *File) Add(o *Object) error {
+	document, err := json.Marshal(o.Object)
+	if err != nil {
+		return fmt.Errorf("encode %q as JSON", o)
+	}
+	f.Kind = o.Kind()
+	f.documents = append(f.documents, document)
+	return nil
+}
+
+// maxYAML is the most objects in a file of YAML, which takes ten times as long as JSON.
+const maxYAML = 100
+
+// Encode returns YAML. It returns JSON for many objects, and if YAML would not give the same objects back, as happens with some
+// control characters.
+func (f *File) Encode() (text []byte, extension string) {
+	for _, asJSON := range f.documents {
+		document, _ := yaml.JSONToYAML(asJSON) // after an error, got differs
+		if got, _ := yaml.YAMLToJSON(document); f.Len() > maxYAML || !bytes.Equal(got, asJSON) {
+			return bytes.Join(append(slices.Clip(f.documents), nil), []byte("\n")), ".json"
 		}
+		text = append(append(text, "---\n"...), document...)
 	}
-
-	var converters crew.Crew
-	cores := runtime.GOMAXPROCS(0)
-	for first := range cores {
-		converters.Go(func() {
-			for i := first; i < len(objects); i += cores {
-				document, _ := yaml.JSONToYAML(asJSON[i]) // after an error, got differs
-				if got, _ := yaml.YAMLToJSON(document); bytes.Equal(got, asJSON[i]) {
-					asYAML[i] = append([]byte("---\n"), document...)
-				}
-			}
-		})
-	}
-	converters.Wait()
-
-	if slices.ContainsFunc(asYAML, func(document []byte) bool { return document == nil }) {
-		return append(bytes.Join(asJSON, []byte("\n")), '\n'), ".json", nil
-	}
-	return slices.Concat(asYAML...), ".yaml", nil
+	return text, ".yaml"
 }

@@ -1,12 +1,12 @@
 package manifest
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/serializer/cbor/direct"
 	"sigs.k8s.io/yaml"
 )
@@ -26,7 +26,6 @@ func decoded(t *testing.T, text string) *Object {
 
 func TestCleanRemovesWhatKubernetesSets(t *testing.T) {
 	const (
-		service    = "{apiVersion: v1, kind: Service, metadata: {name: a"
 		pod        = "{apiVersion: v1, kind: Pod, metadata: {name: a"
 		claim      = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a"
 		job        = "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {"
@@ -37,8 +36,6 @@ func TestCleanRemovesWhatKubernetesSets(t *testing.T) {
 
 		pod + ", managedFields: [{fieldsV1: {'f:spec': {'f:nodeName': {}}}}]}, spec: {nodeName: n1}}": pod + "}, spec: {nodeName: n1}}",
 
-		service + "}, spec: {clusterIP: 10.0.0.1, clusterIPs: [10.0.0.1], healthCheckNodePort: 1, ports: [{port: 80, nodePort: 2}]}}": service + "}, spec: {ports: [{port: 80}]}}",
-
 		claim + ", annotations: {pv.kubernetes.io/bind-completed: 'yes'}}, spec: {volumeName: v}}": claim + "}, spec: {volumeName: v}}",
 
 		job + "manualSelector: true, selector: {}}}": job + "manualSelector: true, selector: {}}}",
@@ -47,7 +44,9 @@ func TestCleanRemovesWhatKubernetesSets(t *testing.T) {
 			"conversion: {strategy: Webhook, webhookClientConfig: {url: u}, conversionReviewVersions: [v1]}}}": "{apiVersion: apiextensions.k8s.io/v1, " + definition +
 			"versions: [{name: v1, schema: {a: b}}], conversion: {strategy: Webhook, webhook: {clientConfig: {url: u}, conversionReviewVersions: [v1]}}}}",
 	} {
-		if diff := cmp.Diff(decoded(t, want).Object, decoded(t, stored).Clean(nil).Object); diff != "" {
+		got := decoded(t, stored)
+		got.Clean(nil)
+		if diff := cmp.Diff(decoded(t, want).Object, got.Object); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", stored, diff)
 		}
 	}
@@ -58,13 +57,21 @@ func TestStatusStaysIfClientsSetIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	order, err := Decode(append([]byte("\xd9\xd9\xf7"), value...))
-	if err != nil {
-		t.Fatal(err)
+	value = append([]byte(cborMagic), value...)
+	if m, err := DecodeMetadata(value); err != nil || m.String() != "Order.example.com/a" {
+		t.Errorf("got the metadata %v and %v, want that of the order", m, err)
 	}
 	for version, want := range map[string]bool{"{name: v1}": true, "{name: v1, subresources: {status: {}}}": false} {
+		order, err := Decode(value)
+		if err != nil {
+			t.Fatal(err)
+		}
 		definition := decoded(t, "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a}, spec: {versions: ["+version+"]}}")
-		if _, got := order.Clean(definition).Object["status"]; got != want {
+		if got := order.MayRunAgain(definition); got == want {
+			t.Errorf("%s: got that it may run again: %v, want %v", version, got, !want)
+		}
+		order.Clean(definition)
+		if _, got := order.Object["status"]; got != want {
 			t.Errorf("%s: got a status: %v, want %v", version, got, want)
 		}
 	}
@@ -76,18 +83,72 @@ func TestFilesAreInTheOrderOfCreation(t *testing.T) {
 		objects = append(objects, decoded(t, "{apiVersion: "+kind+", metadata: {name: default}}"))
 	}
 	objects = append(objects, decoded(t, `{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: "\x7f"}}`))
-	files, err := Files(objects)
-	want := []string{"01-namespace.yaml", "04-serviceaccount-default.yaml", "05-secret.yaml", "06-configmap.json", "11-..-..-odd.yaml", "15-deployment.apps.yaml"}
-	if diff := cmp.Diff(want, slices.Sorted(maps.Keys(files))); diff != "" || err != nil {
-		t.Errorf("got %v (-want +got):\n%s", err, diff)
+	var got []string
+	for _, o := range objects {
+		var file File
+		if err := file.Add(o); err != nil {
+			t.Fatal(err)
+		}
+		_, extension := file.Encode()
+		got = append(got, o.FileName()+extension)
+	}
+	slices.Sort(got)
+	want := []string{NamespaceFile + ".yaml", "04-serviceaccount-default.yaml", "05-secret.yaml", "06-configmap.json", "11-..-..-odd.yaml", "15-deployment.apps.yaml"}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("the files (-want +got):\n%s", diff)
 	}
 }
 
-func TestAnUnfinishedJobHasACaveat(t *testing.T) {
-	for spec, want := range map[string]bool{"{}": true, "{suspend: false}": true, "{suspend: true}": false} {
-		job := decoded(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, status: {active: 1}, spec: "+spec+"}")
-		if got := job.Clean(nil).Caveat(); strings.Contains(got, "runs again") != want {
-			t.Errorf("%s: got the caveat %q, want one that it runs again: %t", spec, got, want)
+func TestOneTimeWorkMayRunAgain(t *testing.T) {
+	for object, want := range map[string]bool{
+		"batch/v1, kind: Job, spec: {}":                           true,
+		"batch/v1, kind: Job, spec: {suspend: true}":              false,
+		"v1, kind: Pod, spec: {restartPolicy: Never}":             true,
+		"v1, kind: Pod, spec: {restartPolicy: Always}":            false,
+		"apps/v1, kind: Deployment, status: {replicas: 1}":        false,
+		"example.com/v1, kind: Restore, status: {state: Running}": true,
+		"example.com/v1, kind: Restore, status: done":             true,
+		"example.com/v1, kind: Rule, status: {}":                  false,
+	} {
+		if got := decoded(t, "{metadata: {name: a}, apiVersion: "+object+"}").MayRunAgain(nil); got != want {
+			t.Errorf("%s: got %t, want %t", object, got, want)
+		}
+	}
+}
+
+func TestUnknownFieldsAreNoticed(t *testing.T) {
+	const metadata, container = "\n\x05\n\x03web", "\x12\x05\n\x03web"
+	for name, c := range map[string]struct {
+		pod  string
+		want bool
+	}{
+		"none":                   {metadata + "\x12\x07" + container, false},
+		"a string in the spec":   {metadata + "\x12\x0b" + container + "\xd2\x05\x01x", true},
+		"false in a container":   {metadata + "\x12\x0a\x12\x08\n\x03web\xd0\x05\x00", true},
+		"an empty string":        {metadata + "\x12\x0a" + container + "\xd2\x05\x00", false},
+		"a string in the status": {metadata + "\x1a\x04\xd2\x05\x01x", false},
+	} {
+		value, err := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: "v1", Kind: "Pod"}, Raw: []byte(c.pod)}).Marshal()
+		if err != nil {
+			t.Fatal(err)
+		}
+		o, err := Decode(append([]byte(protobufMagic), value...))
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if got := strings.Contains(strings.Join(o.Caveats(), " "), "loses fields"); got != c.want {
+			t.Errorf("%s: got a caveat: %t, want %t", name, got, c.want)
+		}
+	}
+}
+
+func TestAVersionThatIsNotServedIsReplaced(t *testing.T) {
+	for strategy, want := range map[string]string{"None": "example.com/v2", "Webhook": "example.com/v1"} {
+		order := decoded(t, "{apiVersion: example.com/v1, kind: Order, metadata: {name: a}}")
+		err := order.UseServedVersion(decoded(t, "{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: a}, "+
+			"spec: {conversion: {strategy: "+strategy+"}, versions: [{name: v1, served: false}, {name: v2, served: true}]}}"))
+		if got := order.GetAPIVersion(); got != want || (err != nil) != (strategy == "Webhook") {
+			t.Errorf("%s: got %s and %v, want %s, and an error only for a webhook", strategy, got, err, want)
 		}
 	}
 }
