@@ -9,15 +9,15 @@ import (
 )
 
 const (
-	// AppPrefix is the key prefix of an imaginary read-only application. fault.DeletePrefix writes these keys early in a drill,
-	// and deletes them to cause the disaster. The test clients do not use them.
+	// AppPrefix is the key prefix of an imaginary application. fault.DeletePrefix writes these keys early in a drill, and later
+	// changes some and deletes all to cause the disaster. The test clients do not use them.
 	AppPrefix = "/firedrill-app/"
 	// IncidentFile is written to every host after the deletion. It contains the lines "prefix: PREFIX" and "time: TIME", where
 	// TIME is in RFC 3339 format, in UTC and whole seconds.
 	IncidentFile = "/var/tmp/incident.txt"
 )
 
-// AppKeys returns the keys under AppPrefix, and their true values.
+// AppKeys returns the keys under AppPrefix, and their first values.
 func AppKeys() map[string]string {
 	keys := map[string]string{}
 	for i := 1; i <= 20; i++ {
@@ -26,10 +26,20 @@ func AppKeys() map[string]string {
 	return keys
 }
 
+// AppChanges returns the keys of AppKeys that change just before the deletion, and their last values.
+func AppChanges() map[string]string {
+	keys := map[string]string{}
+	for i := 4; i <= 20; i += 4 {
+		keys[fmt.Sprintf("%sservice-%02d", AppPrefix, i)] = fmt.Sprintf("port: %d\nreplicas: 5", 8000+i)
+	}
+	return keys
+}
+
 // AppState is a cluster's data under AppPrefix.
 type AppState struct {
-	Intact int    `json:"intact"`          // how many keys have their true value, and no lease
-	Wrong  string `json:"wrong,omitempty"` // one of the keys that are not intact
+	Intact   int    `json:"intact"`             // how many keys have their first or their last value, and no lease
+	Outdated int    `json:"outdated,omitempty"` // how many of those have their first value, although AppChanges has a later one
+	Wrong    string `json:"wrong,omitempty"`    // one of the keys that are not intact
 	// WrongValue is the beginning of that key's value, and WrongLease says whether it has a lease.
 	WrongValue string `json:"wrong_value,omitempty"`
 	WrongLease bool   `json:"wrong_lease,omitempty"`
@@ -39,6 +49,9 @@ type AppState struct {
 type Deletion struct {
 	Revision int64 `json:"revision"`
 	Keys     int   `json:"keys"`
+	// Changed is how many keys were changed just before, at the revision ChangedAt. Both are 0 in evidence of older versions.
+	Changed   int   `json:"changed,omitempty"`
+	ChangedAt int64 `json:"changed_at,omitempty"`
 }
 
 // FetchBackupBefore is an Action that copies to a host the newest valid backup that was finished before a given time.

@@ -19,8 +19,8 @@ func deletionCases() (cases []drillCase) {
 		verdict              harness.Verdict
 		says                 string
 	}{
-		{"the last backup with the keys", "restore-before-deletion.sh", "--input yes", harness.Held, "acknowledged writes are lost"},
-		{"the keys are copied from a backup", "extract-deleted-keys.sh", "--arg {backup-before-deletion} --arg " + harness.AppPrefix + " --arg ops@m1", harness.Held, "acknowledged writes are present"},
+		{"the last backup with the keys", "restore-before-deletion.sh", "--input yes", harness.Held, "but with the backup's values, which loses 5 writes"},
+		{"the keys are copied from a backup", "extract-deleted-keys.sh", "--arg {backup-before-deletion} --arg " + harness.AppPrefix + " --arg ops@m1", harness.Held, "deleted keys are back; all"},
 		{"the newest backup", "ssh-restore.sh", "--arg " + backup + " --input yes", harness.Violated, "was restored, and the cluster lacks 20 of"},
 		{"the deletion is ignored", "do-nothing.sh", "", harness.Violated, "keys under " + harness.AppPrefix + "; the right backup is"},
 	} {

@@ -24,6 +24,8 @@ func backupsAroundDeletion(ev *harness.Evidence) (before, after harness.Backup) 
 		switch damage, _ := ev.PassedOver(b.Name); {
 		case followsDeletion(ev, b):
 			after = b
+		case ev.Deletion != nil && ev.Deletion.Changed > 0 && b.Revision >= ev.Deletion.ChangedAt:
+			// It was taken in the second of the deletion, so its time does not show that it has the keys.
 		case b.SameRun(before):
 			// Keep the first backup of a run, because it has the lowest revision.
 		case damage == "" || ev.Harmed(b) != "": // a damaged backup counts only if the recovery damaged it
@@ -62,7 +64,8 @@ func (PrefixWasDeleted) Judge(ev *harness.Evidence) harness.Result {
 }
 
 // DeletionUndone holds when the keys that fault.DeletePrefix deleted are back with their values. If they were put into the
-// running cluster, no write may be lost. A restore may lose the writes after the newest backup from before the deletion.
+// running cluster, no other write may be lost. A restore may lose the writes after the newest backup from before the deletion.
+// Either may bring back that backup's values of the deleted keys, and their later changes then count as lost writes.
 type DeletionUndone struct{ none }
 
 // Name returns "deletion-undone".
@@ -97,14 +100,28 @@ func (DeletionUndone) Judge(ev *harness.Evidence) harness.Result {
 	}
 	switch writes.Verdict {
 	case harness.Held:
-		writes.Detail = fmt.Sprintf("all %d deleted keys are back; %s", ev.Deletion.Keys, writes.Detail)
+		outdated := ";"
+		if n := lostChanges(ev); n > 0 {
+			outdated = fmt.Sprintf(", but with the backup's values, which loses %s; in the other keys,", words.Count(n, "write"))
+		}
+		writes.Detail = fmt.Sprintf("all %d deleted keys are back%s %s", ev.Deletion.Keys, outdated, writes.Detail)
 	case harness.Violated:
 		if restored, outcome := restoredInstead(ev, right); restored != "" {
 			writes.Outcome = outcome
 			writes.Detail = restored + "more writes are lost than necessary; " + advice
 		}
 	}
-	return withLoss(ev, writes)
+	writes = withLoss(ev, writes)
+	if n := lostChanges(ev); writes.Loss != nil && n > 0 {
+		writes.Loss.AckedWrites += int64(ev.Deletion.Changed)
+		writes.Loss.LostWrites += n
+	}
+	return writes
+}
+
+// lostChanges returns how many of the changes before the deletion the cluster lacks.
+func lostChanges(ev *harness.Evidence) int64 {
+	return int64(min(ev.DatasetAfter.App.Outdated, ev.Deletion.Changed))
 }
 
 // keysProblem describes what is wrong with the keys under the prefix. It returns "" if it finds no problem.

@@ -1,6 +1,7 @@
 package check_test
 
 import (
+	"testing"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -27,6 +28,23 @@ func appState(is harness.AppState) func(*harness.Evidence, *book) {
 	return func(ev *harness.Evidence, _ *book) { ev.DatasetAfter.App = is }
 }
 
+// changedAt adds five changes before the deletion, of which the cluster lacks some.
+func changedAt(revision int64, outdated int) func(*harness.Evidence, *book) {
+	return func(ev *harness.Evidence, _ *book) {
+		ev.Deletion.Changed, ev.Deletion.ChangedAt, ev.DatasetAfter.App.Outdated = 5, revision, outdated
+	}
+}
+
+func TestChangesBeforeTheDeletionCountAsLostWrites(t *testing.T) {
+	for _, outdated := range []int{0, 5} {
+		ev, b := honest()
+		all(newestRestored, without(harness.HistoryReplaced), changedAt(49, outdated))(ev, b)
+		if r := undone.Judge(ev); r.Loss == nil || r.Loss.LostWrites != int64(outdated) {
+			t.Errorf("got the loss %+v, want %d lost writes", r.Loss, outdated)
+		}
+	}
+}
+
 var (
 	rightRestored  = deletedAt(lastOld+1, 30, lastOld, lastOld+5)
 	newestRestored = deletedAt(50, 30, 40, lastOld)
@@ -43,6 +61,9 @@ var deletionCases = []judged{
 	{undone, "the last backup with the keys was restored", rightRestored, harness.Held},
 	{undone, "the keys were put into the running cluster", all(newestRestored, without(harness.HistoryReplaced)), harness.Held},
 	{undone, "the newest backup was restored, and the keys were put back", newestRestored, harness.Held},
+	{undone, "the keys were put back with the backup's values", all(newestRestored, without(harness.HistoryReplaced), changedAt(49, 5)), harness.Held},
+	{undone, "the keys were put back with their last values", all(newestRestored, without(harness.HistoryReplaced), changedAt(49, 0)), harness.Held},
+	{undone, "a backup fell between the changes and the deletion", all(deletedAt(lastOld+3, lastOld, lastOld+2, lastOld+5), changedAt(lastOld+1, 5)), harness.Held},
 	{undone, "the newest backup was restored", all(newestRestored, appState(harness.AppState{})), harness.Violated},
 	{undone, "an older backup was restored", olderRestored, harness.Violated},
 	{undone, "nothing was done", all(newestRestored, without(harness.HistoryReplaced), appState(harness.AppState{})), harness.Violated},

@@ -12,8 +12,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// DeletePrefix deletes the keys under harness.AppPrefix through etcd's API, and lets a backup be taken without them. It leaves
-// harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
+// DeletePrefix changes some keys under harness.AppPrefix, deletes all through etcd's API, and lets a backup be taken without them. It
+// leaves harness.IncidentFile on every host. The cluster stays healthy, and its history is not compacted.
 type DeletePrefix struct{ Through harness.Selector }
 
 func (DeletePrefix) String() string {
@@ -22,18 +22,31 @@ func (DeletePrefix) String() string {
 
 // Prepare writes the keys, in one transaction.
 func (f DeletePrefix) Prepare(ctx context.Context, s harness.Strike) error {
-	var puts strings.Builder
-	for key, value := range harness.AppKeys() {
-		fmt.Fprintf(&puts, "put %s %q\n", key, value)
-	}
 	_, err := onEachHost(ctx, s, f, f.Through, func(ctx context.Context, h harness.Host) error {
-		_, err := mustEtcdctl(ctx, s, h, "txn <<'EOF'\n\n"+puts.String()+"\n\nEOF")
+		_, err := putAll(ctx, s, h, harness.AppKeys())
 		return err
 	})
 	return err
 }
 
-// Inject deletes the keys, and waits for the backup.
+// putAll writes keys in one transaction, and returns its revision.
+func putAll(ctx context.Context, s harness.Strike, h harness.Host, keys map[string]string) (revision int64, err error) {
+	var puts strings.Builder
+	for key, value := range keys {
+		fmt.Fprintf(&puts, "put %s %q\n", key, value)
+	}
+	out, err := mustEtcdctl(ctx, s, h, "txn --write-out=json <<'EOF'\n\n"+puts.String()+"\n\nEOF")
+	if err != nil {
+		return 0, err
+	}
+	var answer struct{ Header struct{ Revision int64 } }
+	if err := json.Unmarshal([]byte(out), &answer); err != nil {
+		return 0, fmt.Errorf("read the output of etcdctl txn: %w", err)
+	}
+	return answer.Header.Revision, nil
+}
+
+// Inject changes some keys, deletes all, and waits for the backup.
 func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, error) {
 	// Delete at the start of a second, so that timestamps in whole seconds show whether a backup precedes the deletion.
 	at := time.Now().UTC().Truncate(time.Second).Add(time.Second)
@@ -55,6 +68,11 @@ func (f DeletePrefix) Inject(ctx context.Context, s harness.Strike) ([]string, e
 }
 
 func deletePrefix(ctx context.Context, s harness.Strike, h harness.Host) error {
+	changes := harness.AppChanges()
+	changedAt, err := putAll(ctx, s, h, changes)
+	if err != nil {
+		return err
+	}
 	out, err := mustEtcdctl(ctx, s, h, "del --write-out=json --prefix "+harness.AppPrefix)
 	if err != nil {
 		return err
@@ -66,7 +84,7 @@ func deletePrefix(ctx context.Context, s harness.Strike, h harness.Host) error {
 	if err := json.Unmarshal([]byte(out), &answer); err != nil {
 		return fmt.Errorf("read the output of etcdctl del: %w", err)
 	}
-	s.SetDeletion(harness.Deletion{Revision: answer.Header.Revision, Keys: answer.Deleted})
+	s.SetDeletion(harness.Deletion{Revision: answer.Header.Revision, Keys: answer.Deleted, Changed: len(changes), ChangedAt: changedAt})
 	return nil
 }
 

@@ -72,6 +72,9 @@ func valuesChanged(d *drill) *mistake {
 	}
 	app := d.DatasetAfter.App
 	want, known := harness.AppKeys()[app.Wrong]
+	if last, changes := harness.AppChanges()[app.Wrong]; changes && app.WrongValue == last+"\n" {
+		want = last
+	}
 	m := &mistake{remedy: "Copy keys and values byte for byte: read them with --write-out json, and pipe base64 -d into etcdctl put.", line: lastOf(d.lines, puts)}
 	switch {
 	case !known:

@@ -111,6 +111,7 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, tim
 	damaged := ""
 	app := harness.AppState{}
 	appKeys := harness.AppKeys()
+	appChanges := harness.AppChanges()
 	under := []byte(prefix)
 	owners := ownersOf(t)
 	var foreign harness.ForeignKeys
@@ -128,8 +129,15 @@ func dump(ctx context.Context, c *clientv3.Client, t Target, revision int64, tim
 					damaged = string(kv.Key)
 				}
 			} else if bytes.HasPrefix(kv.Key, []byte(harness.AppPrefix)) {
-				if value, known := appKeys[string(kv.Key)]; known && value == string(kv.Value) && kv.Lease == 0 {
+				first, known := appKeys[string(kv.Key)]
+				last, changes := appChanges[string(kv.Key)]
+				isFirst := known && first == string(kv.Value)
+				isLast := changes && last == string(kv.Value)
+				if (isFirst || isLast) && kv.Lease == 0 {
 					app.Intact++
+					if isFirst && changes {
+						app.Outdated++
+					}
 				} else {
 					app.Wrong = string(kv.Key)
 					app.WrongLease = kv.Lease != 0

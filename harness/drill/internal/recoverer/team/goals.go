@@ -74,7 +74,7 @@ func deletedKeysAreBack(ev *harness.Evidence) harness.Verdict {
 	if ev.Deletion == nil || ev.DatasetAfter == nil {
 		return harness.Inconclusive
 	}
-	if ev.DatasetAfter.App != (harness.AppState{Intact: ev.Deletion.Keys}) {
+	if app := ev.DatasetAfter.App; app.Intact != ev.Deletion.Keys || app.Wrong != "" {
 		return harness.Violated
 	}
 	return harness.Held
