@@ -17,14 +17,23 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
+// The parts of etcd's keys that precede the name of a volume, and the namespace of a Service.
+const (
+	volumeFolder  = "/persistentvolumes/"
+	serviceFolder = "/services/specs/"
+)
+
 // mayBelongTo reports whether an etcd key may be that of a namespace, or of an object in it.
 func mayBelongTo(namespace, key string) bool {
 	folder, name := path.Split(key)
 	return (name == namespace && strings.HasSuffix(folder, "/namespaces/")) || strings.HasSuffix(folder, "/"+namespace+"/")
 }
 
-// isShared reports whether an etcd key may be that of a definition, on which any namespace can depend.
-func isShared(key string) bool { return strings.Contains(key, manifest.DefinitionFolder) }
+// isShared reports whether an etcd key may be that of an object on which any namespace depends: a definition, a volume, or a
+// Service that holds addresses and ports.
+func isShared(key string) bool {
+	return strings.Contains(key, manifest.DefinitionFolder) || strings.Contains(key, volumeFolder) || strings.Contains(key, serviceFolder)
+}
 
 // item is an object of the namespace.
 type item struct {
@@ -46,6 +55,9 @@ func (it *item) name() string {
 
 // versions are a key in the backup, and its history in the second snapshot. One of them may be nil.
 type versions struct{ old, history *dataset.Key }
+
+// newest returns the last version that one of the snapshots has.
+func (v versions) newest() *dataset.Key { return cmp.Or(v.history, v.old) }
 
 // namespace is a namespace in both snapshots.
 type namespace struct {

@@ -21,6 +21,11 @@ type comparison struct {
 	output      *output
 	unreadable  []*item
 	definitions map[string]*definition // by the key without the root
+	volumes     *volumes
+	services    *services
+
+	lastController *item
+	lastWorkload   *manifest.Object // of lastController
 }
 
 // definition is a CustomResourceDefinition.
@@ -37,7 +42,9 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) error
 	if err != nil {
 		return err
 	}
-	c := &comparison{namespace: n, output: newOutput(x.Out), definitions: map[string]*definition{}}
+	c := &comparison{namespace: n, output: newOutput(x.Out, x.Namespace), definitions: map[string]*definition{}}
+	c.volumes = &volumes{namespace: n, output: c.output}
+	c.services = &services{namespace: n, output: c.output}
 	if n.isTerminating {
 		x.warn("the namespace is still being deleted, so all its objects count as deleted. The commands wait until it is gone")
 		c.output.run(awaitDeletion, "kubectl wait --for delete --timeout 10m namespace/"+x.Namespace)
@@ -58,6 +65,8 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) error
 			c.compare(it)
 		}
 	}
+	c.services.finish()
+	c.volumes.finish()
 	c.addDefinitions()
 	c.warnOfEarlierDeletions()
 
@@ -81,7 +90,7 @@ func (c *comparison) reasonFromMetadata(it *item) Reason {
 		return Deleting
 	case c.IncludeOwned:
 		return ""
-	case belongsToPod(it.meta), controller != "":
+	case belongsToPod(it.meta), controller != "" && it.meta.Kind != claimKind: // a controller would give a new claim an empty volume
 		return Owned
 	}
 	return ""
@@ -89,6 +98,9 @@ func (c *comparison) reasonFromMetadata(it *item) Reason {
 
 // addDeleted lists a deleted object, and writes it unless there is a reason against that.
 func (c *comparison) addDeleted(it *item) {
+	if it.leftOut == Owned && c.keepsServing(it) {
+		it.leftOut = ""
+	}
 	var o *manifest.Object
 	if it.leftOut == "" {
 		o = c.load(it)
@@ -108,7 +120,14 @@ func (c *comparison) addDeleted(it *item) {
 	}
 	d := c.definitionOf(it.last)
 	d.needed = true
-	c.output.add(o, d.object)
+	if o.Kind() == claimKind {
+		c.volumes.follow(it, o)
+	}
+	if o.Kind() == serviceKind {
+		c.services.add(o)
+	} else {
+		c.output.add(o, d.object)
+	}
 }
 
 // load decodes a deleted object, and sets the reason for which its content leaves it out.
@@ -144,13 +163,16 @@ func (c *comparison) warnOfOwned(it *item) {
 	case belongsToPod(it.meta):
 	case controller == nil:
 		c.warn("%s is left out, but its controller %s is not among the namespace's objects. --include-owned writes it", it.name(), shown(name))
-	case it.meta.Kind == "Secret" || it.meta.Kind == "PersistentVolumeClaim":
+	case it.meta.Kind == "Secret":
 		c.warn("%s is left out, because its controller %s creates it. --include-owned writes its old content", it.name(), shown(name))
 	}
 }
 
 // compare records how an object that exists differs. Only the fields of a manifest count as a change.
 func (c *comparison) compare(it *item) {
+	if it.last != nil && it.leftOut == "" && it.meta != nil {
+		c.repair(it)
+	}
 	e := Entry{Name: it.name(), Change: Added}
 	if it.backup != nil {
 		if c.areEqual(it.before(), it.now) {
@@ -162,6 +184,26 @@ func (c *comparison) compare(it *item) {
 	}
 	e.New = c.encodeIfAsked(it.now)
 	c.Entries = append(c.Entries, e)
+}
+
+// repair deals with what an object has lost by being deleted and created again, as by a GitOps sync.
+func (c *comparison) repair(it *item) {
+	if !slices.Contains([]string{claimKind, serviceKind, "Secret", statefulSetKind, daemonSetKind}, it.meta.Kind) {
+		return
+	}
+	was := c.object(it.last)
+	is := c.object(it.now)
+	switch {
+	case was == nil || is == nil:
+	case was.Kind() == claimKind:
+		c.volumes.followReplaced(it, was, is)
+	case was.Kind() == serviceKind:
+		c.services.repair(was, is)
+	case was.Kind() == "Secret" && !reflect.DeepEqual(was.Object["data"], is.Object["data"]):
+		c.warn("%s was created again with other data, which it keeps", it.name())
+	case hadOldPods(was):
+		c.warn("%s was created again during a rollout, so its Pods of the earlier version do not return", it.name())
+	}
 }
 
 func (c *comparison) areEqual(a, b *dataset.Key) bool {

@@ -30,6 +30,15 @@ func (s shop) add(resource, kind, name, metadata, fields string) {
 	s.put("/k/"+resource+"/shop/"+name, inJSON(kind, "shop", name, metadata, fields))
 }
 
+func (s shop) claim(name, volume, metadata string) {
+	s.add("persistentvolumeclaims", claimKind, name, metadata, fmt.Sprintf(`,"spec":{"volumeName":%q}`, volume))
+}
+
+func (s shop) volume(name, policy, phase, claim, uid string) {
+	s.put("/k/persistentvolumes/"+name, inJSON("PersistentVolume", "", name, "", fmt.Sprintf(
+		`,"spec":{"persistentVolumeReclaimPolicy":%q,"claimRef":{"namespace":"shop","name":%q,"uid":%q}},"status":{"phase":%q}`, policy, claim, uid, phase)))
+}
+
 // deleteNamespace deletes each object in a revision of its own.
 func (s shop) deleteNamespace() {
 	s.put("/k/namespaces/shop", inJSON("Namespace", "", "shop", deleting, ""))
@@ -81,6 +90,98 @@ func TestNewObjectsReturnOnlyWithTheirNamespace(t *testing.T) {
 
 	o.DeletedAt = began
 	wantText(t, extracted(t, o).Text(), "ConfigMap/retired (left out: earlier)")
+}
+
+func TestEachClaimIsFollowedToItsVolume(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	for _, name := range []string{"kept", "doomed", "gone", "detached", "taken"} {
+		s.claim(name, "pv-"+name, ownedBy("StatefulSet", "db"))
+		s.volume("pv-"+name, "Retain", "Bound", name, name)
+	}
+	s.claim("late", "", "")
+	s.claim("scratch", "pv-scratch", ownedBy("Pod", "web"))
+	o := Options{Backup: s.save(), Namespace: "shop"}
+	s.deleteNamespace()
+	s.volume("pv-kept", "Retain", "Released", "kept", "kept")
+	s.volume("pv-late", "Retain", "Released", "late", "late")
+	s.volume("pv-newer", "Retain", "Released", "newer", "newer")
+	s.volume("pv-doomed", "Delete", "Failed", "doomed", "doomed")
+	s.volume("pv-gone", "Delete", "Released", "gone", "gone")
+	s.volume("pv-taken", "Retain", "Bound", "other", "other")
+	s.compact()
+	s.deletePrefix("/k/persistentvolumes/pv-gone")
+	s.deletePrefix("/k/persistentvolumes/pv-detached")
+	o.Against = s.save()
+
+	result := extracted(t, o)
+	want := []Volume{
+		{claimKind + "/detached", "pv-detached", VolumeGone, ""}, {claimKind + "/doomed", "pv-doomed", VolumeReturns, ""},
+		{claimKind + "/gone", "pv-gone", VolumeGone, ""}, {claimKind + "/kept", "pv-kept", VolumeReturns, ""},
+		{claimKind + "/late", "pv-late", VolumeReturns, ""}, {claimKind + "/taken", "pv-taken", VolumeTaken, "shop/other"},
+	}
+	if diff := cmp.Diff(want, result.Volumes); diff != "" {
+		t.Errorf("the volumes (-want +got):\n%s", diff)
+	}
+	var got []string
+	for _, command := range result.Commands {
+		got = append(got, strings.Join(strings.Fields(command)[1:4], " "))
+	}
+	if diff := cmp.Diff([]string{"patch pv pv-doomed", "patch pv pv-doomed", "patch pv pv-kept", "patch pv pv-late", "create -f " + result.Written}, got); diff != "" {
+		t.Errorf("the commands (-want +got):\n%s", diff)
+	}
+	wantText(t, result.Commands[0], "Retain")
+	wantText(t, written(t, result, "09-persistentvolumeclaim.yaml"), "volumeName: pv-late", "volumeName: pv-gone")
+	wantText(t, written(t, result, "optional/persistentvolume-pv-detached.yaml"), "name: detached")
+	wantText(t, result.Text(), "its volume pv-gone is gone", "To give PersistentVolumeClaim/gone a new volume", "PersistentVolumeClaim/scratch (left out: owned)")
+	wantWarnings(t, result, "pv-newer stays Released")
+	if empty := written(t, result, "optional/persistentvolumeclaim-gone.yaml"); strings.Contains(empty, "volumeName") {
+		t.Errorf("got %s, want a claim for any volume", empty)
+	}
+}
+
+func TestAReplacedClaimKeepsBothVolumesAndItsPod(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	s.claim("data", "old", "")
+	o := Options{Backup: s.save(), Namespace: "shop"}
+	s.deleteNamespace()
+	s.put("/k/namespaces/shop", inJSON("Namespace", "", "shop", "", ""))
+	s.volume("old", "Retain", "Released", "data", "data")
+	s.volume("new", "Delete", "Bound", "data", "data")
+	s.claim("data", "new", "")
+	s.add("pods", "Pod", "db", "", `,"spec":{"volumes":[{"persistentVolumeClaim":{"claimName":"data"}}]}`)
+	s.compact()
+	o.Against = s.save()
+
+	result := extracted(t, o)
+	if text := result.Text(); !strings.HasPrefix(text, "PersistentVolumeClaim/data already has another volume, new. Its old data is on old.") {
+		t.Errorf("got %s, want it to begin with the other volume", text)
+	}
+	wantText(t, result.Commands[0], "patch pv new", "Retain")
+	wantText(t, result.Commands[1], "patch pv old", "&& kubectl --namespace shop delete pvc data")
+	wantText(t, result.Commands[2], "delete pod --ignore-not-found db")
+	wantText(t, written(t, result, "12-pod.yaml"), "name: db")
+}
+
+func TestServicesKeepWhatIsFree(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	const spec = `,"spec":{"clusterIP":%q,"clusterIPs":[%[1]q],"ports":[{"port":80,"nodePort":%d}]}`
+	s.add("services/specs", serviceKind, "a", "", fmt.Sprintf(spec, "10.0.0.1", 30001))
+	s.add("services/specs", serviceKind, "b", "", fmt.Sprintf(spec, "10.0.0.2", 30002))
+	o := Options{Backup: s.save(), Namespace: "shop"}
+	s.deleteNamespace()
+	s.put("/k/services/specs/other/c", inJSON(serviceKind, "other", "c", "", fmt.Sprintf(spec, "10.0.0.3", 30001)))
+	o.Against = s.save()
+
+	result := extracted(t, o)
+	wantWarnings(t, result, "Service/a does not get its node port 30001 back, because the Service other/c has it now")
+	text := written(t, result, "10-service.yaml")
+	wantText(t, text, "clusterIP: 10.0.0.1", "clusterIP: 10.0.0.2", "nodePort: 30002")
+	if strings.Contains(text, "30001") || strings.Index(text, "name: a") < strings.Index(text, "name: b") {
+		t.Errorf("got %s, want the Service a last, and without its port", text)
+	}
 }
 
 func TestWhatMayRunAgainWaitsForAReview(t *testing.T) {

@@ -2,41 +2,86 @@ package extract
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// reviewDir is a subdirectory, which `kubectl create -f` does not enter.
-const reviewDir = "review"
+// Subdirectories, which `kubectl create -f` does not enter.
+const (
+	reviewDir   = "review"
+	accountDir  = "account"
+	claimsDir   = "claims"
+	optionalDir = "optional"
+)
+
+const managersFile = "managers.sh"
 
 // stage orders the commands.
 type stage int
 
 const (
-	awaitDeletion stage = iota
+	retainVolumes stage = iota
+	awaitDeletion
 	createDefinitions
+	applyAccount
+	reserveVolumes
+	deletePods
+	awaitRelease
+	createClaims
 	createObjects
+	restoreManagers
+	restorePorts
 	stages
 )
 
 // output collects the manifests of a namespace, and the commands that apply them.
 type output struct {
-	dir      string
-	files    map[string]*manifest.File // for each kind, by the path without its extension
-	commands [stages][]string
-	failed   error
+	dir, namespace string
+	files          map[string]*manifest.File // for each kind, by the path without its extension
+	singles        map[string][]byte         // files of one object, by their path
+	claims         []*manifest.File          // the singles that the commands create
+	commands       [stages][]string
+	failed         error
 }
 
-func newOutput(dir string) *output {
-	return &output{dir: dir, files: map[string]*manifest.File{}}
+func newOutput(dir, namespace string) *output {
+	return &output{dir: dir, namespace: namespace, files: map[string]*manifest.File{}, singles: map[string][]byte{}}
 }
 
 func (o *output) run(s stage, command string) { o.commands[s] = append(o.commands[s], command) }
+
+// kubectl returns a command in the namespace.
+func (o *output) kubectl(args ...string) string {
+	return kubectl(append([]string{"--namespace", o.namespace}, args...)...)
+}
+
+func kubectl(args ...string) string {
+	line := []string{"kubectl"}
+	for _, arg := range args {
+		line = append(line, words.Quote(arg))
+	}
+	return strings.Join(line, " ")
+}
+
+// operation is an element of a JSON patch.
+type operation struct {
+	Op    string `json:"op"`
+	Path  string `json:"path"`
+	Value any    `json:"value"`
+}
+
+// patchArgs returns the arguments of kubectl for a JSON patch. It changes nothing if one of its tests fails.
+func patchArgs(resource, name string, operations ...operation) []string {
+	text, _ := json.Marshal(operations) // they have only the types of JSON
+	return []string{"patch", resource, name, "--type", "json", "--patch", string(text)}
+}
 
 // quoted returns a path of the output as a word of a command.
 func (o *output) quoted(name string) string { return words.Quote(filepath.Join(o.dir, name)) }
@@ -54,8 +99,54 @@ func (o *output) add(object, definition *manifest.Object) {
 	o.failed = cmp.Or(o.failed, o.files[name].Add(object))
 }
 
+// addSingle cleans an object, and gives it a file of its own. It returns the path as a word of a command.
+func (o *output) addSingle(dir string, object *manifest.Object) (string, *manifest.File) {
+	object.Clean(nil)
+	file := new(manifest.File)
+	o.failed = cmp.Or(o.failed, file.Add(object))
+	text, extension := file.Encode()
+	name := path.Join(dir, manifest.SafeName(object.String()))
+	for o.singles[name+extension] != nil { // long names are cut
+		name += "+"
+	}
+	o.singles[name+extension] = text
+	return o.quoted(name + extension), file
+}
+
+// withManagers returns a command that also restores the managed fields of a file's objects, by a script next to that file.
+func (o *output) withManagers(command, name string, file *manifest.File) string {
+	script := manifest.ManagersScript(file)
+	if script == nil {
+		return command
+	}
+	o.singles[name+".sh"] = script
+	return command + " && sh " + o.quoted(name+".sh")
+}
+
+// offer writes an object that the operator may want to create or replace, and returns the command for that.
+func (o *output) offer(verb string, object *manifest.Object) string {
+	name, file := o.addSingle(optionalDir, object)
+	return o.withManagers("kubectl "+verb+" -f "+name, path.Join(optionalDir, manifest.SafeName(object.String())), file)
+}
+
+// separateAccount moves a default ServiceAccount with settings into a directory that is applied, together with the namespace.
+// Kubernetes creates that account as soon as the namespace exists, so `kubectl create` would fail, and Pods would lack the settings.
+func (o *output) separateAccount() {
+	if o.files[manifest.DefaultAccountFile] == nil {
+		return
+	}
+	for _, name := range []string{manifest.NamespaceFile, manifest.DefaultAccountFile} {
+		if file := o.files[name]; file != nil {
+			o.files[path.Join(accountDir, name)] = file
+			delete(o.files, name)
+		}
+	}
+}
+
 // write writes the files, and puts the commands into the result. out may be nil.
 func (o *output) write(out *directory, r *Result) error {
+	o.separateAccount()
+	created := o.claims
 	dirs := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
 		file := o.files[name]
@@ -67,8 +158,10 @@ func (o *output) write(out *directory, r *Result) error {
 		}
 		dirs[path.Dir(name)] = true
 		if path.Dir(name) == reviewDir {
-			command := "kubectl create -f " + o.quoted(name+extension)
+			command := o.withManagers("kubectl create -f "+o.quoted(name+extension), name, file)
 			r.Review = append(r.Review, Review{Kind: shown(file.Kind), Objects: file.Len(), Command: command})
+		} else {
+			created = append(created, file)
 		}
 	}
 
@@ -76,8 +169,18 @@ func (o *output) write(out *directory, r *Result) error {
 		o.run(createDefinitions, "kubectl create -f "+o.quoted(manifest.DefinitionsDir))
 		o.run(createDefinitions, "kubectl wait --for condition=Established -f "+o.quoted(manifest.DefinitionsDir))
 	}
+	if dirs[accountDir] {
+		o.run(applyAccount, "kubectl apply --server-side --force-conflicts -f "+o.quoted(accountDir))
+	}
 	if dirs["."] {
 		o.run(createObjects, "kubectl create -f "+words.Quote(o.dir))
+	}
+	if script := manifest.ManagersScript(created...); script != nil {
+		o.singles[managersFile] = script
+		o.run(restoreManagers, "sh "+o.quoted(managersFile))
+	}
+	for name, text := range o.singles {
+		o.failed = cmp.Or(o.failed, out.write(name, text, 0o600))
 	}
 	r.Commands = slices.Concat(o.commands[:]...)
 	return o.failed

@@ -12,8 +12,11 @@ type Result struct {
 	Unit      string    `json:"unit"` // "key" or "object"
 	Entries   []Entry   `json:"entries"`
 	Unchanged int       `json:"unchanged"`
-	Missing   int       `json:"missing"` // how many the output creates
+	Missing   int       `json:"missing"`           // how many the output creates
+	Repairs   int       `json:"repairs,omitempty"` // how many existing objects the commands change
+	Volumes   []Volume  `json:"volumes,omitempty"`
 	Review    []Review  `json:"review,omitempty"`
+	Choices   []Choice  `json:"choices,omitempty"`
 	Written   string    `json:"written,omitempty"` // the directory
 	Commands  []string  `json:"commands,omitempty"`
 	Warnings  []string  `json:"warnings,omitempty"`
@@ -48,11 +51,36 @@ const (
 	CreatedSince Origin = "created"
 )
 
+// Volume says what has become of the volume of a deleted claim.
+type Volume struct {
+	Claim string      `json:"claim"`
+	Name  string      `json:"name"`
+	State VolumeState `json:"state"`
+	Other string      `json:"other,omitempty"` // the claim that has taken it, or the volume that has replaced it
+}
+
+// VolumeState says whether a claim gets its volume back.
+type VolumeState string
+
+// The states of a volume.
+const (
+	VolumeReturns  VolumeState = "returns"
+	VolumeReplaced VolumeState = "replaced" // it returns, but the claim has another one now
+	VolumeGone     VolumeState = "gone"
+	VolumeTaken    VolumeState = "taken"
+)
+
 // Review is a file whose objects may repeat finished work. Result.Commands does not create them.
 type Review struct {
 	Kind    string `json:"kind"`
 	Objects int    `json:"objects"`
 	Command string `json:"command,omitempty"`
+}
+
+// Choice is a command about which the operator must decide.
+type Choice struct {
+	Purpose string `json:"purpose"`
+	Command string `json:"command"`
 }
 
 // Change says what has happened to a key since the backup.
@@ -124,7 +152,7 @@ func shown(text string) string {
 	return quoted
 }
 
-func (r *Result) hasWork() bool { return r.Missing > 0 }
+func (r *Result) hasWork() bool { return r.Missing+r.Repairs > 0 }
 
 // count returns how many entries are left out for a reason.
 func (r *Result) count(reason Reason) (n int) {
@@ -139,6 +167,7 @@ func (r *Result) count(reason Reason) (n int) {
 // dropCommands removes the commands, because their files were not written.
 func (r *Result) dropCommands() {
 	r.Commands = nil
+	r.Choices = nil
 	for i := range r.Review {
 		r.Review[i].Command = ""
 	}

@@ -18,10 +18,33 @@ func (r Result) Text() string {
 		snapshots += fmt.Sprintf("against  %s\n", r.To)
 	}
 	paragraphs := []string{
-		r.reviewText(), snapshots, r.entriesText(),
-		r.totalsText() + r.nextStep(), r.decisionsText(),
+		r.volumesText(VolumeReplaced), r.reviewText(), r.volumesText(VolumeGone, VolumeTaken), snapshots, r.entriesText(),
+		r.totalsText() + r.volumesText(VolumeReturns) + r.nextStep(), r.decisionsText(),
 	}
 	return harness.Printable(strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n"))
+}
+
+func (r Result) volumesText(states ...VolumeState) string {
+	var b strings.Builder
+	for _, v := range r.Volumes {
+		if !slices.Contains(states, v.State) {
+			continue
+		}
+		switch v.State {
+		case VolumeReturns:
+			fmt.Fprintf(&b, "%s gets its volume %s back.\n", v.Claim, v.Name)
+		case VolumeReplaced:
+			fmt.Fprintf(&b, "%s already has another volume, %s. Its old data is on %s.\n", v.Claim, v.Other, v.Name)
+		case VolumeGone:
+			fmt.Fprintf(&b, "%s does not get its data back: its volume %s is gone.\n", v.Claim, v.Name)
+		case VolumeTaken:
+			fmt.Fprintf(&b, "%s does not get its data back: its volume %s now belongs to the claim %s.\n", v.Claim, v.Name, v.Other)
+		}
+	}
+	if b.Len() > 0 && states[0] == VolumeReplaced {
+		b.WriteString("The commands delete each such claim and its Pods, and bind the old volume. The other volume is kept. Pause GitOps syncs first.\n")
+	}
+	return b.String()
 }
 
 func (r Result) reviewText() string {
@@ -107,7 +130,11 @@ func (r Result) deletionsText(counts map[int64]int) string {
 
 func (r Result) nextStep() string {
 	missing := words.Count(r.Missing, r.Unit)
+	repairs := ""
 	effect := "This creates what is missing, and overwrites nothing"
+	if r.Repairs > 0 {
+		repairs = ", and the commands that repair " + words.Count(r.Repairs, r.Unit)
+	}
 	if r.Unit == "object" {
 		effect = "Run these commands in their order"
 	}
@@ -115,7 +142,7 @@ func (r Result) nextStep() string {
 	case !r.hasWork():
 		return "There is nothing to create, so nothing was written.\n"
 	case r.Written == "":
-		return "Nothing was written. Add --out DIRECTORY to get the files that create " + missing + ".\n"
+		return "Nothing was written. Add --out DIRECTORY to get the files that create " + missing + repairs + ".\n"
 	}
 	text := fmt.Sprintf("Wrote %s to %s. The files are not encrypted, so delete them afterwards.\n", missing, shown(r.Written))
 	if len(r.Commands) > 0 {
@@ -133,6 +160,9 @@ func (r Result) decisionsText() string {
 	if r.Written != "" && len(commands) > 0 {
 		paragraphs = append(paragraphs, fmt.Sprintf("Then review each of these files, remove the objects that must not run again, and create the others:\n\n  %s\n",
 			strings.Join(commands, "\n  ")))
+	}
+	for _, c := range r.Choices {
+		paragraphs = append(paragraphs, fmt.Sprintf("%s:\n\n  %s\n", c.Purpose, c.Command))
 	}
 	return strings.Join(paragraphs, "\n")
 }

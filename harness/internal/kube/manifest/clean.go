@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"fmt"
 	"slices"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -32,8 +31,8 @@ func (o *Object) Clean(definition *Object) {
 		}
 	case "PersistentVolumeClaim": // spec.volumeName stays, because the claim would otherwise get an empty volume
 		remove(annotations, "pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller", "volume.kubernetes.io/selected-node")
-	case "Service":
-		o.removeAllocations(spec)
+	case "PersistentVolume":
+		remove(mapAt(spec, "claimRef"), "uid", "resourceVersion")
 	case "Secret":
 		if o.isToken() { // the token names the account's old UID
 			delete(annotations, corev1.ServiceAccountUIDKey)
@@ -53,25 +52,6 @@ func (o *Object) Clean(definition *Object) {
 		if len(mapAt(metadata, name)) == 0 {
 			delete(metadata, name)
 		}
-	}
-}
-
-// removeAllocations removes the addresses and ports that the API server gave to a Service, because others may have them now.
-func (o *Object) removeAllocations(spec map[string]any) {
-	if spec["clusterIP"] != corev1.ClusterIPNone && !o.Chose("f:clusterIP") && !o.Chose("f:clusterIPs") {
-		remove(spec, "clusterIP", "clusterIPs")
-	}
-	o.removeUnlessChosen(spec, "healthCheckNodePort")
-	for _, port := range mapsIn(spec["ports"]) {
-		if !o.Chose("f:ports", fmt.Sprintf(`k:{"port":%v,"protocol":"%v"}`, port["port"], port["protocol"]), "f:nodePort") {
-			delete(port, "nodePort")
-		}
-	}
-}
-
-func (o *Object) removeUnlessChosen(spec map[string]any, name string) {
-	if !o.Chose("f:" + name) {
-		delete(spec, name)
 	}
 }
 
@@ -139,11 +119,6 @@ func (o *Object) Caveats() (caveats []string) {
 		caveats = append(caveats, "it loses fields that this firedrill does not know. A newer firedrill, or its key with --prefix, restores them")
 	}
 	switch {
-	case o.String() == defaultAccount:
-		caveats = append(caveats, "Kubernetes also creates it, without your settings. If kubectl reports that it exists, use kubectl apply for its file")
-	case o.Kind() == "PersistentVolumeClaim" && o.Text("spec", "volumeName") != "":
-		caveats = append(caveats, fmt.Sprintf("it waits for the volume %q, whose data is not in etcd. If that volume is Released, remove its spec.claimRef.uid. "+
-			"If it is gone, remove volumeName from the manifest to get an empty one", o.Text("spec", "volumeName")))
 	case o.isToken():
 		caveats = append(caveats, "it gets a new token, and the old one is no longer valid. Give the new one to its clients")
 	case o.Kind() == "Service" && len(o.List("status", "loadBalancer", "ingress")) > 0:

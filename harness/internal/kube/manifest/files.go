@@ -55,10 +55,12 @@ func SafeName(text string) string {
 	}, strings.ToLower(text)))
 }
 
-// File collects objects of one kind. It keeps only their text.
+// File collects objects of one kind and namespace. It keeps only their text.
 type File struct {
 	Kind      string
-	documents [][]byte // in JSON
+	namespace string
+	documents [][]byte            // in JSON
+	patches   map[string][]string // the names of the objects, by the patch that restores their managed fields
 }
 
 // Len returns the number of objects.
@@ -71,7 +73,14 @@ func (f *File) Add(o *Object) error {
 		return fmt.Errorf("encode %q as JSON", o)
 	}
 	f.Kind = o.Kind()
+	f.namespace = o.GetNamespace()
 	f.documents = append(f.documents, document)
+	if patch := o.managersPatch(); patch != "" {
+		if f.patches == nil {
+			f.patches = map[string][]string{}
+		}
+		f.patches[patch] = append(f.patches[patch], o.GetName())
+	}
 	return nil
 }
 

@@ -2,9 +2,14 @@ package manifest
 
 import (
 	"encoding/json"
+	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 // manager is an entry of metadata.managedFields. It has no time, so that similar objects have equal entries.
@@ -44,4 +49,51 @@ func (o *Object) Chose(path ...string) bool {
 		var fields map[string]any
 		return json.Unmarshal(m.FieldsV1, &fields) == nil && mapAt(mapAt(fields, "f:spec"), path...) != nil
 	})
+}
+
+// managersPatch returns a merge patch that restores the managed fields, or "" if no client has used server-side apply. They cannot
+// be in the manifest, because the client that creates an object takes all its fields from the other managers.
+func (o *Object) managersPatch() string {
+	managers := slices.DeleteFunc(slices.Clone(o.managers), func(m manager) bool { return m.Subresource == "status" })
+	if !slices.ContainsFunc(managers, func(m manager) bool { return m.Operation == string(metav1.ManagedFieldsOperationApply) }) {
+		return ""
+	}
+	text, err := json.Marshal(managers)
+	if err != nil { // invalid entries
+		return ""
+	}
+	return `{"metadata":{"managedFields":` + string(text) + "}}"
+}
+
+// maxNames is the most objects that one call of kubectl patches.
+const maxNames = 200
+
+// ManagersScript returns a shell script that restores the managed fields of the files' objects, or nil if none needs that.
+func ManagersScript(files ...*File) []byte {
+	var calls []byte
+	for _, f := range files {
+		namespace := ""
+		if f.namespace != "" {
+			namespace = " --namespace " + words.ScriptWord(f.namespace)
+		}
+		for _, patch := range slices.Sorted(maps.Keys(f.patches)) {
+			for names := range slices.Chunk(f.patches[patch], maxNames) {
+				quoted := []string{words.ScriptWord(f.Kind)}
+				for _, name := range names {
+					quoted = append(quoted, words.ScriptWord(name))
+				}
+				calls = fmt.Appendf(calls, "kubectl \"$@\"%s patch --type merge --patch-file /dev/stdin -- %s <<'END' || status=1\n%s\nEND\n",
+					namespace, strings.Join(quoted, " "), patch)
+			}
+		}
+	}
+	if calls == nil {
+		return nil
+	}
+	return fmt.Appendf(nil, `#!/bin/sh
+# Gives the fields of the created objects back to their managers, so that the next server-side apply has no conflict.
+# It changes only metadata.managedFields. Its arguments are flags of kubectl, such as --context.
+status=0
+%sexit "$status"
+`, calls)
 }

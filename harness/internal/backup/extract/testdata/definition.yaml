@@ -14,7 +14,11 @@ spec:
       additionalPrinterColumns: [{name: Number, type: integer, jsonPath: .spec.number}]
       selectableFields: [{jsonPath: .spec.number}]
       schema:
-        openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: {number: {type: integer}, price: {type: number}}}}}
+        openAPIV3Schema:
+          type: object
+          properties:
+            spec: {type: object, properties: {number: {type: integer}, price: {type: number}}}
+            status: {type: object, properties: {state: {type: string}}}
     - name: v1beta1
       served: true
       storage: false

@@ -20,11 +20,6 @@ spec:
 ---
 apiVersion: v1
 kind: ConfigMap
-metadata: {name: odd}
-data: {control: "a\x7f\x85b", document: "\n a\n---\nb ", "on": "yes"}
----
-apiVersion: v1
-kind: ConfigMap
 metadata: {name: dependent}
 ---
 apiVersion: v1
@@ -41,6 +36,11 @@ apiVersion: v1
 kind: Service
 metadata: {name: headless}
 spec: {clusterIP: None, ports: [{port: 80}]}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: default}
+imagePullSecrets: [{name: registry}]
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -71,8 +71,3 @@ apiVersion: batch/v1
 kind: CronJob
 metadata: {name: report}
 spec: {schedule: "@daily", suspend: true, jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: job, image: job}]}}}}}
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata: {name: data}
-spec: {volumeName: disk, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
