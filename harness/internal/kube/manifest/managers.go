@@ -82,8 +82,11 @@ func ManagersScript(files ...*File) []byte {
 				for _, name := range names {
 					quoted = append(quoted, words.ScriptWord(name))
 				}
-				calls = fmt.Appendf(calls, "kubectl \"$@\"%s patch --type merge --patch-file /dev/stdin -- %s <<'END' || status=1\n%s\nEND\n",
-					namespace, strings.Join(quoted, " "), patch)
+				calls = fmt.Appendf(calls, `found=$(kubectl "$@"%s get --ignore-not-found -o name -- %s) || status=1
+[ -z "$found" ] || kubectl "$@"%[1]s patch --type merge --patch-file /dev/stdin -- $found <<'END' || status=1
+%[3]s
+END
+`, namespace, strings.Join(quoted, " "), patch)
 			}
 		}
 	}
@@ -93,6 +96,10 @@ func ManagersScript(files ...*File) []byte {
 	return fmt.Appendf(nil, `#!/bin/sh
 # Gives the fields of the created objects back to their managers, so that the next server-side apply has no conflict.
 # It changes only metadata.managedFields. Its arguments are flags of kubectl, such as --context.
+# It passes over objects that do not exist.
+set -f
+IFS='
+'
 status=0
 %sexit "$status"
 `, calls)
