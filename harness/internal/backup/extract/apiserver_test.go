@@ -133,7 +133,7 @@ func (p *controlPlane) follow(r Result) {
 	p.t.Helper()
 	p.t.Log(r.Text(), strings.Join(r.Warnings, "\n"))
 	for line := range strings.Lines(r.Text()) {
-		if strings.HasPrefix(line, "  kubectl ") || strings.HasPrefix(line, "  sh ") {
+		if strings.HasPrefix(line, "  kubectl ") || strings.HasPrefix(line, "  sh ") || strings.HasPrefix(line, "  if ") {
 			p.shell(line)
 		}
 	}
@@ -141,7 +141,7 @@ func (p *controlPlane) follow(r Result) {
 
 // The namespace shop stays deleted, and a GitOps sync creates the namespace synced again. They share the slow steps.
 func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
-	needs.Declare(t, needs.Kubernetes, needs.Slow)
+	needs.Declare(t, needs.Kubernetes)
 	config, err := filepath.Abs("testdata/encryption.yaml")
 	must(t, err)
 	p := startControlPlane(t, config)

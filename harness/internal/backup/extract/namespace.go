@@ -129,6 +129,9 @@ func (n *namespace) findSelf() error {
 		n.root = root
 		n.isTerminating = isGoing
 		n.began = cmp.Or(n.DeletedAt, it.deletedAt)
+		if it.isFromBackup() {
+			n.began = cmp.Or(n.began, n.backup.Revision+1) // the deletion is compacted, so what the history has are successors
+		}
 		n.noteOtherDeletions(history)
 	}
 
@@ -158,7 +161,6 @@ func (n *namespace) noteOtherDeletions(history *dataset.Key) {
 	}
 	if latest := n.trace(n.self.backup, history, 0, n.isTerminating); latest.deletedAt > n.self.deletedAt {
 		n.warn("the namespace was deleted more than once. This undoes its first deletion after the backup. To undo the last one, pass --deleted-at %d", latest.deletedAt)
-		n.began = cmp.Or(n.began, n.backup.Revision+1) // the first one is compacted
 	}
 }
 
@@ -181,6 +183,7 @@ func (n *namespace) readItem(old, history *dataset.Key) *item {
 	if it.before() == nil {
 		return nil
 	}
+	it.last = n.beforeTeardown(it.fate)
 	it.meta, it.problem = n.metadata(it.before())
 	switch {
 	case !n.isObject(it),
@@ -192,6 +195,32 @@ func (n *namespace) readItem(old, history *dataset.Key) *item {
 		n.warn("%s is still being deleted. Wait until it is gone before you create it", it.name())
 	}
 	return it
+}
+
+// beforeTeardown returns the last version without what controllers wrote while the namespace was being deleted. For example, a Job
+// fails because its Pods are deleted first.
+func (n *namespace) beforeTeardown(f fate) *dataset.Key {
+	began := n.self.deletedAt
+	if began == 0 || f.last == nil || f.isFromBackup() || f.last.Created >= began {
+		return f.last
+	}
+	for v := f.last; v != nil && v.Created == f.last.Created; v = v.Previous {
+		if v.Modified <= began {
+			return v
+		}
+	}
+	return cmp.Or(f.backup, f.last) // the earlier versions are compacted
+}
+
+// mayRepair reports whether an object that was created again is certain to be the result of an accident. Otherwise it names the
+// difference, and the flag that says so.
+func (n *namespace) mayRepair(it *item, difference string) bool {
+	if n.self.last != nil || n.DeletedAt > 0 {
+		return true
+	}
+	n.warn("%s was created again with %s. It stays so, because the namespace was not deleted. To undo that, pass --deleted-at %d",
+		it.name(), difference, cmp.Or(it.deletedAt, n.backup.Revision+1))
+	return false
 }
 
 // isClusterScoped reports whether a key is ROOT/RESOURCE/NAME or ROOT/GROUP/RESOURCE/NAME. A resource may have the name of the

@@ -165,6 +165,10 @@ func (c *comparison) warnOfOwned(it *item) {
 		c.warn("%s is left out, but its controller %s is not among the namespace's objects. --include-owned writes it", it.name(), shown(name))
 	case it.meta.Kind == "Secret":
 		c.warn("%s is left out, because its controller %s creates it. --include-owned writes its old content", it.name(), shown(name))
+	case it.meta.Kind == serviceKind:
+		if o := c.object(it.last); o != nil && len(addressesOf(o)) > 0 {
+			c.warn("%s is left out, because its controller %s creates it. --include-owned writes it with its old cluster IP and node ports", it.name(), shown(name))
+		}
 	}
 }
 
@@ -198,7 +202,7 @@ func (c *comparison) repair(it *item) {
 	case was.Kind() == claimKind:
 		c.volumes.followReplaced(it, was, is)
 	case was.Kind() == serviceKind:
-		c.services.repair(was, is)
+		c.services.repair(it, was, is)
 	case was.Kind() == "Secret" && !reflect.DeepEqual(was.Object["data"], is.Object["data"]):
 		c.warn("%s was created again with other data, which it keeps", it.name())
 	case hadOldPods(was):

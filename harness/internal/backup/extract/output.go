@@ -55,7 +55,24 @@ func newOutput(dir, namespace string) *output {
 	return &output{dir: dir, namespace: namespace, files: map[string]*manifest.File{}, singles: map[string][]byte{}}
 }
 
-func (o *output) run(s stage, command string) { o.commands[s] = append(o.commands[s], command) }
+func (o *output) run(s stage, commands ...string) { o.commands[s] = append(o.commands[s], commands...) }
+
+// aside returns the commands that a function adds as one command, and keeps them out of the main ones.
+func (o *output) aside(add func()) string {
+	commands := o.commands
+	claims := o.claims
+	o.commands = [stages][]string{}
+	add()
+	steps := slices.Concat(o.commands[:]...)
+	o.commands = commands
+	o.claims = claims
+	for i, step := range steps {
+		if strings.Contains(step, " || ") {
+			steps[i] = "{ " + step + "; }"
+		}
+	}
+	return strings.Join(steps, " && ")
+}
 
 // kubectl returns a command in the namespace.
 func (o *output) kubectl(args ...string) string {
@@ -76,6 +93,9 @@ type operation struct {
 	Path  string `json:"path"`
 	Value any    `json:"value"`
 }
+
+// hasUID is a test that fails for an object's successor, and in another cluster.
+func hasUID(o *manifest.Object) operation { return operation{"test", "/metadata/uid", o.GetUID()} }
 
 // patchArgs returns the arguments of kubectl for a JSON patch. It changes nothing if one of its tests fails.
 func patchArgs(resource, name string, operations ...operation) []string {

@@ -56,7 +56,7 @@ type Volume struct {
 	Claim string      `json:"claim"`
 	Name  string      `json:"name"`
 	State VolumeState `json:"state"`
-	Other string      `json:"other,omitempty"` // the claim that has taken it, or the volume that has replaced it
+	Other string      `json:"other,omitempty"` // the claim that has taken it, or the volumes that have replaced it
 }
 
 // VolumeState says whether a claim gets its volume back.
@@ -66,6 +66,8 @@ type VolumeState string
 const (
 	VolumeReturns  VolumeState = "returns"
 	VolumeReplaced VolumeState = "replaced" // it returns, but the claim has another one now
+	VolumeDeleting VolumeState = "deleting" // its reclaim policy is Delete
+	VolumeSeveral  VolumeState = "several"  // the claim has had others since the backup
 	VolumeGone     VolumeState = "gone"
 	VolumeTaken    VolumeState = "taken"
 )

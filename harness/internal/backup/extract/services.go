@@ -129,7 +129,7 @@ func (s *services) finish() {
 
 // repair gives a Service that was created again its old node ports, unless a client has chosen the new ones. A cluster IP cannot be
 // changed, and replacing the Service interrupts it, so the operator decides about that.
-func (s *services) repair(was, is *manifest.Object) {
+func (s *services) repair(it *item, was, is *manifest.Object) {
 	s.read()
 	var patch []operation
 	oldPorts := nodePortsOf(was)
@@ -145,23 +145,26 @@ func (s *services) repair(was, is *manifest.Object) {
 		patch = append(patch, operation{"test", port.pointer, port.number()}, operation{"replace", port.pointer, oldPorts[i].number()})
 		port.parent[port.field] = oldPorts[i].number()
 	}
-	if len(patch) > 0 {
-		s.output.run(restorePorts, s.output.kubectl(patchArgs("service", is.GetName(), patch...)...))
-	}
 
 	old := addressesOf(was)
 	now := addressesOf(is)
 	isOffered := len(old) > 0 && len(old) == len(now) && fmt.Sprint(old) != fmt.Sprint(now) &&
 		!is.Chose("f:clusterIP") && !is.Chose("f:clusterIPs") && !s.isAddressTaken(was)
+	if (len(patch) == 0 && !isOffered) || !s.mayRepair(it, "another cluster IP or node port") {
+		return
+	}
+	s.Repairs++
+	isSame := hasUID(is)
+	if len(patch) > 0 {
+		s.output.run(restorePorts, s.output.kubectl(patchArgs("service", is.GetName(), append(patch, isSame)...)...))
+	}
 	if isOffered {
+		guard := s.output.kubectl(patchArgs("service", is.GetName(), isSame)...)
 		is.Map("spec")["clusterIP"] = old[0]
 		is.Map("spec")["clusterIPs"] = old
 		s.Choices = append(s.Choices, Choice{
 			fmt.Sprintf("%s has the cluster IP %v instead of %v. To delete it, and create it with the old one", shown(is.String()), now[0], old[0]),
-			s.output.offer("replace --force", is),
+			guard + " && " + s.output.offer("replace --force", is),
 		})
-	}
-	if len(patch) > 0 || isOffered {
-		s.Repairs++
 	}
 }

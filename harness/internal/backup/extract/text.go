@@ -18,8 +18,8 @@ func (r Result) Text() string {
 		snapshots += fmt.Sprintf("against  %s\n", r.To)
 	}
 	paragraphs := []string{
-		r.volumesText(VolumeReplaced), r.reviewText(), r.volumesText(VolumeGone, VolumeTaken), snapshots, r.entriesText(),
-		r.totalsText() + r.volumesText(VolumeReturns) + r.nextStep(), r.decisionsText(),
+		r.volumesText(VolumeSeveral, VolumeDeleting), r.volumesText(VolumeReplaced), r.reviewText(), r.volumesText(VolumeGone, VolumeTaken),
+		snapshots, r.entriesText(), r.totalsText() + r.volumesText(VolumeReturns) + r.nextStep(), r.decisionsText(),
 	}
 	return harness.Printable(strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n"))
 }
@@ -35,6 +35,10 @@ func (r Result) volumesText(states ...VolumeState) string {
 			fmt.Fprintf(&b, "%s gets its volume %s back.\n", v.Claim, v.Name)
 		case VolumeReplaced:
 			fmt.Fprintf(&b, "%s already has another volume, %s. Its old data is on %s.\n", v.Claim, v.Other, v.Name)
+		case VolumeSeveral:
+			fmt.Fprintf(&b, "%s had the volume %s in the backup, and %s since. Choose one with the commands at the end.\n", v.Claim, v.Name, v.Other)
+		case VolumeDeleting:
+			fmt.Fprintf(&b, "%s is losing its volume %s, whose reclaim policy is Delete. No command brings back storage that is already deleted.\n", v.Claim, v.Name)
 		case VolumeGone:
 			fmt.Fprintf(&b, "%s does not get its data back: its volume %s is gone.\n", v.Claim, v.Name)
 		case VolumeTaken:

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
+	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
 const (
@@ -25,13 +26,18 @@ type volume struct {
 	versions
 }
 
+// isBeingDeleted reports whether the provisioner deletes the storage of a volume that has lost its claim.
+func (pv *volume) isBeingDeleted() bool {
+	return pv.policy == string(corev1.PersistentVolumeReclaimDelete) && pv.claimUID != "" && pv.phase != string(corev1.VolumeFailed)
+}
+
 // volumes gives each claim its own volume back.
 type volumes struct {
 	*namespace
 	output   *output
 	all      map[string]*volume // by name; nil until it is needed
 	followed map[string]bool    // the names of the volumes that a claim has asked for
-	replaced []string           // the claims that the commands delete
+	pods     map[string]bool    // the names of the Pods that a command deletes
 }
 
 func (v *volumes) read() {
@@ -40,6 +46,7 @@ func (v *volumes) read() {
 	}
 	v.all = map[string]*volume{}
 	v.followed = map[string]bool{}
+	v.pods = map[string]bool{}
 	for key, found := range v.shared {
 		name, ok := strings.CutPrefix(key, volumeFolder)
 		if !ok {
@@ -101,11 +108,25 @@ func (v *volumes) follow(it *item, claim *manifest.Object) {
 	if pv == nil {
 		return
 	}
+	if several := v.candidates(it, pv); several != nil {
+		v.warn("%s stays Pending until you have chosen its volume, and so do its Pods", it.name())
+		v.offerEach(it, several, func(chosen *volume) {
+			v.output.run(retainVolumes, v.requirePending(it, pv))
+			v.output.run(reserveVolumes, v.reserve(chosen)...)
+			if chosen != pv {
+				v.output.run(createClaims, v.output.offer("replace --force", v.claimFor(it, chosen.name)))
+			}
+		})
+		return
+	}
 	if !v.isLost(it, pv) {
-		v.Volumes = append(v.Volumes, Volume{Claim: it.name(), Name: shown(pv.name), State: VolumeReturns})
-		if command := v.reserve(it, pv); command != "" {
-			v.output.run(reserveVolumes, command)
+		v.output.run(reserveVolumes, v.reserve(pv)...)
+		report := Volume{Claim: it.name(), Name: shown(pv.name), State: VolumeReturns}
+		if pv.isBeingDeleted() {
+			report.State = VolumeDeleting
+			v.offerEmpty(it, pv)
 		}
+		v.Volumes = append(v.Volumes, report)
 		return
 	}
 
@@ -118,16 +139,79 @@ func (v *volumes) follow(it *item, claim *manifest.Object) {
 			})
 		}
 	}
-	empty := v.object(it.last)
-	delete(empty.Map("spec"), "volumeName")
-	v.Choices = append(v.Choices, Choice{fmt.Sprintf("To give %s a new volume, without its data", it.name()), v.output.offer("replace --force", empty)})
+	v.offerEmpty(it, pv)
 }
 
-// reserve returns the command that reserves a volume for the next claim of its old name, or "" if it needs none. The command fails
-// for a volume that is in use. See "Reserving a PersistentVolume" in Kubernetes' documentation.
-func (v *volumes) reserve(it *item, pv *volume) string {
+func (v *volumes) offerEmpty(it *item, pv *volume) {
+	v.Choices = append(v.Choices, Choice{
+		fmt.Sprintf("To give %s a new volume, without its data", it.name()),
+		v.requirePending(it, pv) + " && " + v.output.offer("replace --force", v.claimFor(it, "")),
+	})
+}
+
+// requirePending returns a command that fails unless a claim still waits for its old volume.
+func (v *volumes) requirePending(it *item, pv *volume) string {
+	return v.output.kubectl(patchArgs("pvc", it.meta.Name,
+		operation{"test", "/spec/volumeName", pv.name}, operation{"test", "/status/phase", corev1.ClaimPending})...)
+}
+
+// claimFor returns a deleted claim so that it asks for a volume, or for any one if the name is "".
+func (v *volumes) claimFor(it *item, name string) *manifest.Object {
+	claim := v.object(it.last)
+	spec := claim.Map("spec")
+	delete(spec, "volumeName")
+	if spec != nil && name != "" {
+		spec["volumeName"] = name
+	}
+	return claim
+}
+
+// candidates returns nil unless a claim from the backup has had other volumes since. Then it adds that to the result, and returns
+// all that it can have back. The volumes of the namespace's successor do not count.
+func (v *volumes) candidates(it *item, own *volume) (all []*volume) {
+	if !it.isFromBackup() || v.To == nil {
+		return nil
+	}
+	claim := v.Namespace + "/" + it.meta.Name
+	for _, pv := range v.all {
+		if pv == own || pv.claim != claim || pv.isGone || pv.phase != string(corev1.VolumeReleased) {
+			continue
+		}
+		isSuccessors := v.self.last != nil && v.self.now != nil && pv.newest().Created > v.self.now.Created
+		if pv.newest().Modified > v.backup.Revision && !isSuccessors {
+			all = append(all, pv)
+		}
+	}
+	if all == nil {
+		return nil
+	}
+	slices.SortFunc(all, func(a, b *volume) int { return cmp.Compare(a.name, b.name) })
+	var names []string
+	for _, pv := range all {
+		v.followed[pv.name] = true
+		names = append(names, shown(pv.name))
+	}
+	v.Volumes = append(v.Volumes, Volume{Claim: it.name(), Name: shown(own.name), State: VolumeSeveral, Other: strings.Join(names, ", ")})
+	if !own.isGone && (own.claim == "" || own.claim == claim) {
+		all = append(all, own)
+	}
+	return all
+}
+
+// offerEach leaves it to the operator which of the volumes a claim gets.
+func (v *volumes) offerEach(it *item, all []*volume, bind func(*volume)) {
+	for _, pv := range all {
+		if command := v.output.aside(func() { bind(pv) }); command != "" {
+			v.Choices = append(v.Choices, Choice{fmt.Sprintf("To give %s the volume %s", it.name(), shown(pv.name)), command})
+		}
+	}
+}
+
+// reserve returns the command that reserves a volume for the next claim of its old name, or none if it needs none. The command
+// fails for a volume that is in use. See "Reserving a PersistentVolume" in Kubernetes' documentation.
+func (v *volumes) reserve(pv *volume) []string {
 	if pv.claimUID == "" {
-		return ""
+		return nil
 	}
 	v.keep(pv)
 	phase := string(corev1.VolumeReleased)
@@ -136,8 +220,8 @@ func (v *volumes) reserve(it *item, pv *volume) string {
 	} else if pv.phase != phase && v.To != nil {
 		v.output.run(reserveVolumes, awaitReleased(pv))
 	}
-	return kubectl(patchArgs("pv", pv.name,
-		operation{"test", "/status/phase", phase}, operation{"test", "/spec/claimRef/uid", pv.claimUID}, operation{"replace", "/spec/claimRef/uid", ""})...)
+	return []string{kubectl(patchArgs("pv", pv.name,
+		operation{"test", "/status/phase", phase}, operation{"test", "/spec/claimRef/uid", pv.claimUID}, operation{"replace", "/spec/claimRef/uid", ""})...)}
 }
 
 func awaitReleased(pv *volume) string {
@@ -152,36 +236,71 @@ func (v *volumes) keep(pv *volume) {
 	}
 }
 
-// followReplaced binds the old volume of a claim that was created again.
-//
-// A bound claim cannot change its volume, so it is deleted with its Pods. Scaling the workload down instead could delete other
-// claims, and an operator would undo it. The old volume is reserved first, so a claim that a controller creates gets it too.
+// followReplaced binds the old volume of a claim that was created again. Unless that volume is certain, the operator decides.
 func (v *volumes) followReplaced(it *item, was, is *manifest.Object) {
 	pv := v.volumeOf(was)
 	other := is.Text("spec", "volumeName")
-	if pv == nil || (other == pv.name && (pv.claimUID == "" || pv.claimUID == string(is.GetUID()))) || v.isLost(it, pv) {
+	if pv == nil || (other == pv.name && (pv.claimUID == "" || pv.claimUID == string(is.GetUID()))) {
 		return
 	}
-	v.Repairs++
+	if other != pv.name && !v.mayRepair(it, fmt.Sprintf("the volume %s instead of %s", shown(other), shown(pv.name))) {
+		return
+	}
+
+	isReplaced := other != "" && other != pv.name
 	report := Volume{Claim: it.name(), Name: shown(pv.name), State: VolumeReturns}
-	var steps []string
-	if command := v.reserve(it, pv); command != "" {
-		steps = append(steps, command)
-	} else if other != "" {
+	if isReplaced {
+		report.State = VolumeReplaced
+		report.Other = shown(other)
+	}
+	if pv.isBeingDeleted() {
+		report.State = VolumeDeleting
+	}
+	offered := v.candidates(it, pv)
+	if offered == nil {
+		if v.isLost(it, pv) {
+			return
+		}
+		v.Volumes = append(v.Volumes, report)
+		if isReplaced && pv.isBeingDeleted() {
+			offered = []*volume{pv}
+		}
+	}
+
+	v.Repairs++
+	if offered == nil {
+		v.rebind(it, is, pv, func(pod *manifest.Object) { v.output.add(pod, nil) })
+		return
+	}
+	v.offerEach(it, offered, func(chosen *volume) {
+		v.rebind(it, is, chosen, func(pod *manifest.Object) {
+			v.Choices = append(v.Choices, Choice{fmt.Sprintf("Changing the volume of %s deletes %s. To create it afterwards", it.name(), shown(pod.String())),
+				v.output.offer("create", pod)})
+		})
+	})
+}
+
+// rebind adds the commands that give a volume to a claim that exists. recreate gets each deleted Pod that no controller creates again.
+//
+// A bound claim cannot change its volume, so it is deleted with its Pods. Scaling the workload down instead could delete other
+// claims, and an operator would undo it. The volume is reserved first, so a claim that a controller creates gets it too.
+func (v *volumes) rebind(it *item, is *manifest.Object, pv *volume, recreate func(*manifest.Object)) {
+	other := is.Text("spec", "volumeName")
+	steps := v.reserve(pv)
+	if steps == nil && other != "" {
 		steps = append(steps, kubectl(patchArgs("pv", pv.name, operation{"test", "/status/phase", corev1.VolumeAvailable},
 			operation{"add", "/spec/claimRef", map[string]string{"namespace": v.Namespace, "name": it.meta.Name}})...))
 	}
 
 	if other != "" && other != pv.name {
-		report.State = VolumeReplaced
-		report.Other = shown(other)
-		v.replaced = append(v.replaced, it.meta.Name)
-		steps = append(steps, v.output.kubectl("delete", "pvc", it.meta.Name, "--wait=false")) // only once, after the patch's tests
+		steps = slices.Concat([]string{v.output.kubectl(patchArgs("pvc", it.meta.Name, hasUID(is))...)}, steps,
+			[]string{v.output.kubectl("delete", "pvc", it.meta.Name, "--wait=false")})
+		v.deletePodsOf(is, recreate)
 		if successor := v.all[other]; successor != nil && !successor.isGone && successor.claimUID == string(is.GetUID()) {
 			v.keep(successor)
 			v.output.run(awaitRelease, awaitReleased(successor))
 		}
-		name, file := v.output.addSingle(claimsDir, was)
+		name, file := v.output.addSingle(claimsDir, v.claimFor(it, pv.name))
 		v.output.claims = append(v.output.claims, file)
 		v.output.run(createClaims, "kubectl create -f "+name+" || kubectl get -f "+name)
 	}
@@ -189,14 +308,10 @@ func (v *volumes) followReplaced(it *item, was, is *manifest.Object) {
 		v.output.run(reserveVolumes, strings.Join(steps, " && "))
 	}
 	v.output.run(createClaims, v.output.kubectl("wait", "--for", "jsonpath={.spec.volumeName}="+pv.name, "--timeout", "2m", "pvc/"+it.meta.Name))
-	v.Volumes = append(v.Volumes, report)
 }
 
-// finish deletes the Pods that hold the replaced claims, and names the volumes whose claims are in neither snapshot.
+// finish names the volumes whose claims are in neither snapshot.
 func (v *volumes) finish() {
-	if pods := v.podsOfReplacedClaims(); len(pods) > 0 {
-		v.output.run(deletePods, v.output.kubectl(append([]string{"delete", "pod", "--ignore-not-found"}, pods...)...))
-	}
 	if v.To == nil && len(v.Volumes) > 0 {
 		v.warn("without --against, it is not known which volumes still exist. The command for one that is gone or in use fails")
 	}
@@ -213,26 +328,35 @@ func (v *volumes) finish() {
 	}
 }
 
-// podsOfReplacedClaims also writes those Pods that no controller creates again.
-func (v *volumes) podsOfReplacedClaims() (names []string) {
+// deletePodsOf adds the command that deletes the Pods of a claim. It does nothing unless this very claim is being deleted.
+func (v *volumes) deletePodsOf(claim *manifest.Object, recreate func(*manifest.Object)) {
+	isClaim := func(mounted map[string]any) bool {
+		source, _ := mounted["persistentVolumeClaim"].(map[string]any)
+		return source["claimName"] == claim.GetName()
+	}
+	var names []string
 	for _, it := range v.items {
-		if len(v.replaced) == 0 || it.meta == nil || it.meta.Kind != "Pod" {
+		if it.meta == nil || it.meta.Kind != "Pod" {
 			continue
 		}
 		pod := v.object(it.now)
-		if pod == nil || !slices.ContainsFunc(pod.List("spec", "volumes"), v.isReplacedClaim) {
+		if pod == nil || !slices.ContainsFunc(pod.List("spec", "volumes"), isClaim) {
 			continue
 		}
 		names = append(names, pod.GetName())
-		if len(pod.GetOwnerReferences()) == 0 && !pod.IsFinished() {
-			v.output.add(pod, nil)
+		if v.pods[pod.GetName()] || pod.IsFinished() {
+			continue
+		}
+		v.pods[pod.GetName()] = true
+		if owners := pod.GetOwnerReferences(); len(owners) == 0 {
+			recreate(pod)
+		} else if owners[0].Kind == "Job" {
+			v.warn("the commands delete %s, which runs for Job %s. That Job then fails, or runs again on the old data", it.name(), shown(owners[0].Name))
 		}
 	}
-	return names
-}
-
-func (v *volumes) isReplacedClaim(mounted map[string]any) bool {
-	source, _ := mounted["persistentVolumeClaim"].(map[string]any)
-	name, _ := source["claimName"].(string)
-	return slices.Contains(v.replaced, name)
+	if len(names) > 0 {
+		v.output.run(deletePods, fmt.Sprintf("if %s | grep -q %s; then %s; fi",
+			v.output.kubectl("get", "pvc", claim.GetName(), "--ignore-not-found", "-o", "jsonpath={.metadata.uid}/{.metadata.deletionTimestamp}"),
+			words.Quote("^"+string(claim.GetUID())+"/."), v.output.kubectl(append([]string{"delete", "pod", "--ignore-not-found"}, names...)...)))
+	}
 }
