@@ -104,7 +104,7 @@
       remedy: Check that etcd started from the right data. Replace a corrupt member instead of copying its data, and delete the runbook's own test keys.
     - check: deletion-undone
       holds-if: The deleted keys are back with their values. A restore may lose only the writes after the last backup that had these keys.
-      remedy: Use the newest backup from before the deletion. Restore it, or copy the keys from it into the running cluster.
+      remedy: Use the newest backup from before the deletion. Restore it, or get the last values of the keys back with `firedrill extract --against`.
     - check: leases-agree
       holds-if: Each lease lists the keys attached to it, no key is attached to a missing lease, and only leases that may have expired are missing.
       remedy: Restore a snapshot instead of copying keys with `etcdctl put`, which drops their leases. Do not revoke the clients' leases.

@@ -54,7 +54,8 @@ var disasterHints = map[string][3]string{
 		"The cluster is healthy. When were the keys deleted, and where could a copy of them still be?",
 		"The newest backup was taken after the deletion. Compare the backups' times with " + harness.IncidentFile + ".",
 		"Restore the last backup from before the deletion into a temporary etcd on other ports. Copy the keys under " + harness.AppPrefix +
-			" into the live cluster byte for byte, and stop the temporary etcd. Restoring the whole cluster also works, but loses the later writes.",
+			" into the live cluster byte for byte, and stop the temporary etcd. That loses their changes since the backup, which the live cluster " +
+			"still has at the revision before the deletion. Restoring the whole cluster also works, but loses all later writes.",
 	},
 	"disk-full": {
 		"Why did etcd exit? Read the last lines of its log on each host.",
