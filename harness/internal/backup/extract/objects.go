@@ -177,6 +177,12 @@ func (c *comparison) compare(it *item) {
 	if it.last != nil && it.leftOut == "" && it.meta != nil {
 		c.repair(it)
 	}
+	if it.leftOut == Owned && it.meta.Kind == serviceKind {
+		was, is := c.object(it.last), c.object(it.now)
+		if was != nil && is != nil && !slices.Equal(allocationsOf(was), allocationsOf(is)) {
+			c.warn("%s was created again by its controller with another cluster IP or node port, which it keeps", it.name())
+		}
+	}
 	e := Entry{Name: it.name(), Change: Added}
 	if it.backup != nil {
 		if c.areEqual(it.before(), it.now) {

@@ -116,9 +116,9 @@ func TestEachClaimIsFollowedToItsVolume(t *testing.T) {
 
 	result := extracted(t, o)
 	want := []Volume{
-		{claimKind + "/detached", "pv-detached", VolumeGone, ""}, {claimKind + "/doomed", "pv-doomed", VolumeReturns, ""},
-		{claimKind + "/gone", "pv-gone", VolumeGone, ""}, {claimKind + "/kept", "pv-kept", VolumeReturns, ""},
-		{claimKind + "/late", "pv-late", VolumeReturns, ""}, {claimKind + "/taken", "pv-taken", VolumeTaken, "shop/other"},
+		{claimKind + "/detached", "pv-detached", VolumeGone, "", ""}, {claimKind + "/doomed", "pv-doomed", VolumeReturns, "", ""},
+		{claimKind + "/gone", "pv-gone", VolumeGone, "", ""}, {claimKind + "/kept", "pv-kept", VolumeReturns, "", ""},
+		{claimKind + "/late", "pv-late", VolumeReturns, "", ""}, {claimKind + "/taken", "pv-taken", VolumeTaken, "shop/other", ""},
 	}
 	if diff := cmp.Diff(want, result.Volumes); diff != "" {
 		t.Errorf("the volumes (-want +got):\n%s", diff)

@@ -57,6 +57,7 @@ type Volume struct {
 	Name  string      `json:"name"`
 	State VolumeState `json:"state"`
 	Other string      `json:"other,omitempty"` // the claim that has taken it, or the volumes that have replaced it
+	Lost  VolumeState `json:"lost,omitempty"`  // with VolumeSeveral: whether the backup's volume is gone or taken
 }
 
 // VolumeState says whether a claim gets its volume back.

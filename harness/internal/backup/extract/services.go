@@ -78,12 +78,20 @@ func (s *services) holderOf(allocation any, service *manifest.Object) string {
 
 func (s *services) hold(service *manifest.Object) {
 	name := service.GetNamespace() + "/" + service.GetName()
+	for _, allocation := range allocationsOf(service) {
+		s.holders[allocation] = name
+	}
+}
+
+// allocationsOf returns the cluster IPs and node ports of a Service.
+func allocationsOf(service *manifest.Object) (all []string) {
 	for _, address := range addressesOf(service) {
-		s.holders[fmt.Sprint(address)] = name
+		all = append(all, fmt.Sprint(address))
 	}
 	for _, port := range nodePortsOf(service) {
-		s.holders[fmt.Sprint(port.number())] = name
+		all = append(all, fmt.Sprint(port.number()))
 	}
+	return all
 }
 
 // isTaken reports whether another Service has an address or a port, and then says so.

@@ -36,9 +36,17 @@ func (r Result) volumesText(states ...VolumeState) string {
 		case VolumeReplaced:
 			fmt.Fprintf(&b, "%s already has another volume, %s. Its old data is on %s.\n", v.Claim, v.Other, v.Name)
 		case VolumeSeveral:
-			fmt.Fprintf(&b, "%s had the volume %s in the backup, and %s since. Choose one with the commands at the end.\n", v.Claim, v.Name, v.Other)
+			had := "no volume"
+			if v.Name != "" {
+				had = "the volume " + v.Name
+			}
+			if v.Lost != "" {
+				had += fmt.Sprintf(" (now %s)", v.Lost)
+			}
+			fmt.Fprintf(&b, "%s had %s in the backup, and %s since. Choose one with the commands at the end.\n", v.Claim, had, v.Other)
 		case VolumeDeleting:
-			fmt.Fprintf(&b, "%s is losing its volume %s, whose reclaim policy is Delete. No command brings back storage that is already deleted.\n", v.Claim, v.Name)
+			fmt.Fprintf(&b, "%s is losing its volume %s, whose reclaim policy is Delete. No command brings back storage that is already deleted. "+
+				"Choose with the commands at the end.\n", v.Claim, v.Name)
 		case VolumeGone:
 			fmt.Fprintf(&b, "%s does not get its data back: its volume %s is gone.\n", v.Claim, v.Name)
 		case VolumeTaken:

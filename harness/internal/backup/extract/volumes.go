@@ -16,6 +16,9 @@ import (
 const (
 	claimKind = "PersistentVolumeClaim"
 	retain    = string(corev1.PersistentVolumeReclaimRetain)
+
+	// noVolume is the name of no volume. A claim that asks for it stays Pending, and keeps a controller from creating another one.
+	noVolume = "firedrill-no-volume-chosen"
 )
 
 // volume is a PersistentVolume, as the newer snapshot has it, or had it last.
@@ -37,7 +40,7 @@ type volumes struct {
 	output   *output
 	all      map[string]*volume // by name; nil until it is needed
 	followed map[string]bool    // the names of the volumes that a claim has asked for
-	pods     map[string]bool    // the names of the Pods that a command deletes
+	pods     map[string]bool    // the names of the Pods that the main commands delete
 }
 
 func (v *volumes) read() {
@@ -66,7 +69,7 @@ func (v *volumes) read() {
 	}
 }
 
-// volumeOf returns the volume that a deleted claim had, or nil. A claim from the backup may have been bound only later.
+// volumeOf returns the volume that a deleted claim had, or one without a name. A claim from the backup may have been bound only later.
 func (v *volumes) volumeOf(claim *manifest.Object) *volume {
 	v.read()
 	name := claim.Text("spec", "volumeName")
@@ -78,81 +81,165 @@ func (v *volumes) volumeOf(claim *manifest.Object) *volume {
 			}
 		}
 	}
-	if name == "" {
-		return nil
-	}
 	v.followed[name] = true
 	return cmp.Or(v.all[name], &volume{name: name, isGone: true})
 }
 
-// isLost reports whether a claim cannot have its volume back, and adds the reason to the result.
-func (v *volumes) isLost(it *item, pv *volume) bool {
-	report := Volume{Claim: it.name(), Name: shown(pv.name)}
+// candidates are the volumes that can have the data of a claim. One rule decides about them: the main commands protect them all,
+// and bind one only if it is certain. Otherwise the operator chooses.
+type candidates struct {
+	own    *volume     // the one that the deleted claim asked for
+	lost   VolumeState // VolumeGone or VolumeTaken, if the claim cannot have own back
+	all    []*volume   // own unless it is lost, and each volume whose claimRef names the claim, in any phase
+	rivals []*volume   // those of the others that the snapshots do not rule out
+}
+
+func (c candidates) isEmpty() bool { return c.own.name == "" && len(c.rivals) == 0 }
+
+// needsChoice reports whether the claim may get its data back, but from no volume that is certain.
+func (c candidates) needsChoice() bool {
+	return len(c.rivals) > 0 || (c.lost == "" && c.own.isBeingDeleted())
+}
+
+// offered returns the volumes among which the operator chooses.
+func (c candidates) offered() []*volume {
+	if c.lost != "" {
+		return c.rivals
+	}
+	return append([]*volume{c.own}, c.rivals...)
+}
+
+// candidatesOf finds the candidates of a deleted claim. is is the claim that was created again, or nil.
+func (v *volumes) candidatesOf(it *item, was, is *manifest.Object) candidates {
+	claim := v.Namespace + "/" + it.meta.Name
+	c := candidates{own: v.volumeOf(was)}
 	switch {
-	case pv.isGone:
-		report.State = VolumeGone
-	case pv.claim != "" && pv.claim != v.Namespace+"/"+it.meta.Name:
-		report.State = VolumeTaken
-		report.Other = shown(pv.claim)
+	case c.own.isGone:
+		c.lost = VolumeGone
+	case c.own.claim != "" && c.own.claim != claim:
+		c.lost = VolumeTaken
 	default:
-		return false
+		c.all = []*volume{c.own}
+	}
+
+	for _, pv := range v.all {
+		if pv == c.own || pv.claim != claim || pv.isGone {
+			continue
+		}
+		c.all = append(c.all, pv)
+		isSuccessors := (is != nil && (pv.name == is.Text("spec", "volumeName") || pv.claimUID == string(is.GetUID()))) ||
+			(v.self.last != nil && v.self.now != nil && pv.newest().Created > v.self.now.Created)
+		if it.isFromBackup() && pv.newest().Modified > v.backup.Revision && !isSuccessors {
+			c.rivals = append(c.rivals, pv)
+			v.followed[pv.name] = true
+		}
+	}
+	byName := func(a, b *volume) int { return cmp.Compare(a.name, b.name) }
+	slices.SortFunc(c.rivals, byName)
+	if c.lost == "" {
+		slices.SortFunc(c.all[1:], byName)
+	} else {
+		slices.SortFunc(c.all, byName)
+	}
+	return c
+}
+
+// report adds what becomes of a claim's volume to the result. other is the volume that the claim asks for now, or "".
+func (v *volumes) report(it *item, c candidates, other string) {
+	report := Volume{Claim: it.name(), Name: shown(c.own.name), State: cmp.Or(c.lost, VolumeReturns)}
+	switch {
+	case len(c.rivals) > 0:
+		var names []string
+		for _, pv := range c.rivals {
+			names = append(names, shown(pv.name))
+		}
+		report.State, report.Other, report.Lost = VolumeSeveral, strings.Join(names, ", "), c.lost
+		if c.own.name == "" {
+			report.Name, report.Lost = "", ""
+		}
+	case c.lost == VolumeTaken:
+		report.Other = shown(c.own.claim)
+	case c.lost == VolumeGone:
+	default:
+		if other != "" && other != c.own.name {
+			report.State, report.Other = VolumeReplaced, shown(other)
+		}
+		if c.own.isBeingDeleted() {
+			report.State = VolumeDeleting
+		}
 	}
 	v.Volumes = append(v.Volumes, report)
-	return true
 }
 
-// follow binds the volume of a claim that is written. If that is lost, the claim still asks for it, so that no workload starts on
-// an empty one unasked.
+// protect prevents that Kubernetes deletes a candidate that has lost its claim, or loses it.
+func (v *volumes) protect(c candidates) {
+	for _, pv := range c.all {
+		if pv.policy != retain && pv.claimUID != "" {
+			v.output.run(retainVolumes, kubectl(patchArgs("pv", pv.name, operation{"replace", "/spec/persistentVolumeReclaimPolicy", retain})...))
+			v.warn("the commands change the reclaim policy of the volume %s from %s to Retain, so that its data is kept", shown(pv.name), shown(pv.policy))
+		}
+	}
+}
+
+// follow binds the volume of a claim that is written. Unless that is certain, the claim asks for a volume that it cannot get, so
+// that no workload starts on an empty or outdated one unasked.
 func (v *volumes) follow(it *item, claim *manifest.Object) {
-	pv := v.volumeOf(claim)
-	if pv == nil {
+	c := v.candidatesOf(it, claim, nil)
+	v.protect(c)
+	if c.isEmpty() {
 		return
 	}
-	if several := v.candidates(it, pv); several != nil {
+	v.report(it, c, "")
+
+	switch pv := c.own; {
+	case c.needsChoice():
 		v.warn("%s stays Pending until you have chosen its volume, and so do its Pods", it.name())
-		v.offerEach(it, several, func(chosen *volume) {
-			v.output.run(retainVolumes, v.requirePending(it, pv))
-			v.output.run(reserveVolumes, v.reserve(chosen)...)
-			if chosen != pv {
-				v.output.run(createClaims, v.output.offer("replace --force", v.claimFor(it, chosen.name)))
+		if spec := claim.Map("spec"); spec != nil {
+			spec["volumeName"] = noVolume
+		}
+		for _, chosen := range c.offered() {
+			v.offerClaim(it, noVolume, chosen)
+		}
+		v.offerClaim(it, noVolume, nil)
+	case c.lost != "":
+		v.warn("%s stays Pending without its volume, and so do its Pods", it.name())
+		if pv.isGone && pv.policy == retain && current(pv.history) == nil {
+			if o := v.object(pv.newest()); o != nil {
+				v.Choices = append(v.Choices, Choice{
+					fmt.Sprintf("Kubernetes has not deleted the storage of the volume %s, whose policy was Retain. To use it again", shown(pv.name)),
+					v.output.offer("create", o),
+				})
 			}
-		})
-		return
-	}
-	if !v.isLost(it, pv) {
+		}
+		v.offerClaim(it, pv.name, nil)
+	default:
 		v.output.run(reserveVolumes, v.reserve(pv)...)
-		report := Volume{Claim: it.name(), Name: shown(pv.name), State: VolumeReturns}
-		if pv.isBeingDeleted() {
-			report.State = VolumeDeleting
-			v.offerEmpty(it, pv)
-		}
-		v.Volumes = append(v.Volumes, report)
-		return
 	}
-
-	v.warn("%s stays Pending without its volume, and so do its Pods", it.name())
-	if pv.isGone && pv.policy == retain && current(pv.history) == nil {
-		if o := v.object(pv.newest()); o != nil {
-			v.Choices = append(v.Choices, Choice{
-				fmt.Sprintf("Kubernetes has not deleted the storage of the volume %s, whose policy was Retain. To use it again", shown(pv.name)),
-				v.output.offer("create", o),
-			})
-		}
-	}
-	v.offerEmpty(it, pv)
 }
 
-func (v *volumes) offerEmpty(it *item, pv *volume) {
-	v.Choices = append(v.Choices, Choice{
-		fmt.Sprintf("To give %s a new volume, without its data", it.name()),
-		v.requirePending(it, pv) + " && " + v.output.offer("replace --force", v.claimFor(it, "")),
+// offerClaim offers to replace a written claim by one with a volume, or with a new one if pv is nil. The command fails unless the
+// claim is Pending, and still asks for the awaited volume.
+func (v *volumes) offerClaim(it *item, awaited string, pv *volume) {
+	name, what := "", "a new volume, without its data"
+	if pv != nil {
+		name, what = pv.name, volumeText(pv.name)
+	}
+	command := v.output.aside(func() {
+		v.output.run(reserveVolumes, v.output.kubectl(patchArgs("pvc", it.meta.Name,
+			operation{"test", "/spec/volumeName", awaited}, operation{"test", "/status/phase", corev1.ClaimPending})...))
+		if pv != nil {
+			v.output.run(reserveVolumes, v.reserveFor(it, pv)...)
+		}
+		v.output.run(createClaims, v.output.offer("replace --force", v.claimFor(it, name)))
 	})
+	v.Choices = append(v.Choices, Choice{fmt.Sprintf("To give %s %s (this deletes the Pending claim, and creates it again)", it.name(), what), command})
 }
 
-// requirePending returns a command that fails unless a claim still waits for its old volume.
-func (v *volumes) requirePending(it *item, pv *volume) string {
-	return v.output.kubectl(patchArgs("pvc", it.meta.Name,
-		operation{"test", "/spec/volumeName", pv.name}, operation{"test", "/status/phase", corev1.ClaimPending})...)
+func volumeText(name string) string {
+	if name == "" {
+		return "no volume"
+	}
+	return "the volume " + shown(name)
 }
 
 // claimFor returns a deleted claim so that it asks for a volume, or for any one if the name is "".
@@ -166,54 +253,12 @@ func (v *volumes) claimFor(it *item, name string) *manifest.Object {
 	return claim
 }
 
-// candidates returns nil unless a claim from the backup has had other volumes since. Then it adds that to the result, and returns
-// all that it can have back. The volumes of the namespace's successor do not count.
-func (v *volumes) candidates(it *item, own *volume) (all []*volume) {
-	if !it.isFromBackup() || v.To == nil {
-		return nil
-	}
-	claim := v.Namespace + "/" + it.meta.Name
-	for _, pv := range v.all {
-		if pv == own || pv.claim != claim || pv.isGone || pv.phase != string(corev1.VolumeReleased) {
-			continue
-		}
-		isSuccessors := v.self.last != nil && v.self.now != nil && pv.newest().Created > v.self.now.Created
-		if pv.newest().Modified > v.backup.Revision && !isSuccessors {
-			all = append(all, pv)
-		}
-	}
-	if all == nil {
-		return nil
-	}
-	slices.SortFunc(all, func(a, b *volume) int { return cmp.Compare(a.name, b.name) })
-	var names []string
-	for _, pv := range all {
-		v.followed[pv.name] = true
-		names = append(names, shown(pv.name))
-	}
-	v.Volumes = append(v.Volumes, Volume{Claim: it.name(), Name: shown(own.name), State: VolumeSeveral, Other: strings.Join(names, ", ")})
-	if !own.isGone && (own.claim == "" || own.claim == claim) {
-		all = append(all, own)
-	}
-	return all
-}
-
-// offerEach leaves it to the operator which of the volumes a claim gets.
-func (v *volumes) offerEach(it *item, all []*volume, bind func(*volume)) {
-	for _, pv := range all {
-		if command := v.output.aside(func() { bind(pv) }); command != "" {
-			v.Choices = append(v.Choices, Choice{fmt.Sprintf("To give %s the volume %s", it.name(), shown(pv.name)), command})
-		}
-	}
-}
-
 // reserve returns the command that reserves a volume for the next claim of its old name, or none if it needs none. The command
 // fails for a volume that is in use. See "Reserving a PersistentVolume" in Kubernetes' documentation.
 func (v *volumes) reserve(pv *volume) []string {
 	if pv.claimUID == "" {
 		return nil
 	}
-	v.keep(pv)
 	phase := string(corev1.VolumeReleased)
 	if pv.phase == string(corev1.VolumeFailed) {
 		phase = pv.phase
@@ -224,80 +269,106 @@ func (v *volumes) reserve(pv *volume) []string {
 		operation{"test", "/status/phase", phase}, operation{"test", "/spec/claimRef/uid", pv.claimUID}, operation{"replace", "/spec/claimRef/uid", ""})...)}
 }
 
+// reserveFor is like reserve, but also reserves a volume that is available, because a controller may create the claim first.
+func (v *volumes) reserveFor(it *item, pv *volume) []string {
+	if pv.claimUID != "" {
+		return v.reserve(pv)
+	}
+	return []string{kubectl(patchArgs("pv", pv.name, operation{"test", "/status/phase", corev1.VolumeAvailable},
+		operation{"add", "/spec/claimRef", map[string]string{"namespace": v.Namespace, "name": it.meta.Name}})...)}
+}
+
 func awaitReleased(pv *volume) string {
 	return kubectl("wait", "--for", "jsonpath={.status.phase}=Released", "--timeout", "10m", "pv/"+pv.name)
 }
 
-// keep prevents that Kubernetes deletes a volume without a claim.
-func (v *volumes) keep(pv *volume) {
-	if pv.policy != retain {
-		v.output.run(retainVolumes, kubectl(patchArgs("pv", pv.name, operation{"replace", "/spec/persistentVolumeReclaimPolicy", retain})...))
-		v.warn("the commands change the reclaim policy of the volume %s from %s to Retain, so that its data is kept", shown(pv.name), shown(pv.policy))
-	}
-}
-
 // followReplaced binds the old volume of a claim that was created again. Unless that volume is certain, the operator decides.
 func (v *volumes) followReplaced(it *item, was, is *manifest.Object) {
-	pv := v.volumeOf(was)
+	c := v.candidatesOf(it, was, is)
 	other := is.Text("spec", "volumeName")
-	if pv == nil || (other == pv.name && (pv.claimUID == "" || pv.claimUID == string(is.GetUID()))) {
+	hasOwn := other != "" && other == c.own.name && (c.own.claimUID == "" || c.own.claimUID == string(is.GetUID()))
+	if c.isEmpty() || (hasOwn && len(c.rivals) == 0) {
 		return
 	}
-	if other != pv.name && !v.mayRepair(it, fmt.Sprintf("the volume %s instead of %s", shown(other), shown(pv.name))) {
+	if other != c.own.name && !v.mayRepair(it, volumeText(other)+" instead of "+strings.TrimPrefix(volumeText(c.own.name), "the volume ")) {
 		return
 	}
-
-	isReplaced := other != "" && other != pv.name
-	report := Volume{Claim: it.name(), Name: shown(pv.name), State: VolumeReturns}
-	if isReplaced {
-		report.State = VolumeReplaced
-		report.Other = shown(other)
-	}
-	if pv.isBeingDeleted() {
-		report.State = VolumeDeleting
-	}
-	offered := v.candidates(it, pv)
-	if offered == nil {
-		if v.isLost(it, pv) {
-			return
-		}
-		v.Volumes = append(v.Volumes, report)
-		if isReplaced && pv.isBeingDeleted() {
-			offered = []*volume{pv}
-		}
+	v.report(it, c, other)
+	if c.lost != "" && !c.needsChoice() {
+		return
 	}
 
 	v.Repairs++
-	if offered == nil {
-		v.rebind(it, is, pv, func(pod *manifest.Object) { v.output.add(pod, nil) })
-		return
+	v.protect(c)
+	switch {
+	case hasOwn:
+		v.offerRebind(it, is, c.rivals)
+	case c.needsChoice():
+		v.offerRebind(it, is, c.offered())
+	default:
+		v.rebind(it, is, c.own)
+		if mustReplace(is, c.own) {
+			v.recreatePodsOf(is)
+		}
 	}
-	v.offerEach(it, offered, func(chosen *volume) {
-		v.rebind(it, is, chosen, func(pod *manifest.Object) {
-			v.Choices = append(v.Choices, Choice{fmt.Sprintf("Changing the volume of %s deletes %s. To create it afterwards", it.name(), shown(pod.String())),
-				v.output.offer("create", pod)})
-		})
-	})
 }
 
-// rebind adds the commands that give a volume to a claim that exists. recreate gets each deleted Pod that no controller creates again.
+// mustReplace reports whether a claim can get a volume only by being deleted.
+func mustReplace(claim *manifest.Object, pv *volume) bool {
+	other := claim.Text("spec", "volumeName")
+	return other != "" && other != pv.name
+}
+
+// offerRebind offers each volume to a claim that exists, and says what that deletes.
+func (v *volumes) offerRebind(it *item, is *manifest.Object, offered []*volume) {
+	deleted := []string{"the claim"}
+	var bare []*manifest.Object
+	for _, pod := range v.podsOf(is) {
+		name := shown(pod.String())
+		switch owners := pod.GetOwnerReferences(); {
+		case pod.IsFinished():
+		case len(owners) == 0:
+			bare = append(bare, pod)
+		case owners[0].Kind == "Job":
+			name += fmt.Sprintf(" (its Job %s then fails, or runs again)", shown(owners[0].Name))
+		}
+		deleted = append(deleted, name)
+	}
+
+	deletes := false
+	for _, pv := range offered {
+		purpose := fmt.Sprintf("To give %s %s", it.name(), volumeText(pv.name))
+		if mustReplace(is, pv) {
+			deletes = true
+			purpose += fmt.Sprintf(", pause GitOps syncs first. This deletes %s, and keeps %s", strings.Join(deleted, ", "), volumeText(is.Text("spec", "volumeName")))
+		}
+		v.Choices = append(v.Choices, Choice{purpose, v.output.aside(func() { v.rebind(it, is, pv) })})
+	}
+	if !deletes {
+		return
+	}
+	for _, pod := range bare {
+		purpose := fmt.Sprintf("Changing the volume of %s deletes %s. To create it afterwards", it.name(), shown(pod.String()))
+		v.Choices = append(v.Choices, Choice{purpose, v.output.offer("create", pod)})
+	}
+}
+
+// rebind adds the commands that give a volume to a claim that exists.
 //
 // A bound claim cannot change its volume, so it is deleted with its Pods. Scaling the workload down instead could delete other
 // claims, and an operator would undo it. The volume is reserved first, so a claim that a controller creates gets it too.
-func (v *volumes) rebind(it *item, is *manifest.Object, pv *volume, recreate func(*manifest.Object)) {
+func (v *volumes) rebind(it *item, is *manifest.Object, pv *volume) {
 	other := is.Text("spec", "volumeName")
-	steps := v.reserve(pv)
-	if steps == nil && other != "" {
-		steps = append(steps, kubectl(patchArgs("pv", pv.name, operation{"test", "/status/phase", corev1.VolumeAvailable},
-			operation{"add", "/spec/claimRef", map[string]string{"namespace": v.Namespace, "name": it.meta.Name}})...))
+	var steps []string
+	if other != "" || pv.claimUID != "" {
+		steps = v.reserveFor(it, pv)
 	}
 
-	if other != "" && other != pv.name {
+	if mustReplace(is, pv) {
 		steps = slices.Concat([]string{v.output.kubectl(patchArgs("pvc", it.meta.Name, hasUID(is))...)}, steps,
 			[]string{v.output.kubectl("delete", "pvc", it.meta.Name, "--wait=false")})
-		v.deletePodsOf(is, recreate)
+		v.deletePodsOf(is)
 		if successor := v.all[other]; successor != nil && !successor.isGone && successor.claimUID == string(is.GetUID()) {
-			v.keep(successor)
 			v.output.run(awaitRelease, awaitReleased(successor))
 		}
 		name, file := v.output.addSingle(claimsDir, v.claimFor(it, pv.name))
@@ -328,31 +399,43 @@ func (v *volumes) finish() {
 	}
 }
 
-// deletePodsOf adds the command that deletes the Pods of a claim. It does nothing unless this very claim is being deleted.
-func (v *volumes) deletePodsOf(claim *manifest.Object, recreate func(*manifest.Object)) {
+// podsOf returns the existing Pods that mount a claim.
+func (v *volumes) podsOf(claim *manifest.Object) (pods []*manifest.Object) {
 	isClaim := func(mounted map[string]any) bool {
 		source, _ := mounted["persistentVolumeClaim"].(map[string]any)
 		return source["claimName"] == claim.GetName()
 	}
-	var names []string
 	for _, it := range v.items {
 		if it.meta == nil || it.meta.Kind != "Pod" {
 			continue
 		}
-		pod := v.object(it.now)
-		if pod == nil || !slices.ContainsFunc(pod.List("spec", "volumes"), isClaim) {
-			continue
+		if pod := v.object(it.now); pod != nil && slices.ContainsFunc(pod.List("spec", "volumes"), isClaim) {
+			pods = append(pods, pod)
 		}
-		names = append(names, pod.GetName())
+	}
+	return pods
+}
+
+// recreatePodsOf writes the Pods that the main commands delete with a claim, if no controller creates them again.
+func (v *volumes) recreatePodsOf(claim *manifest.Object) {
+	for _, pod := range v.podsOf(claim) {
 		if v.pods[pod.GetName()] || pod.IsFinished() {
 			continue
 		}
 		v.pods[pod.GetName()] = true
 		if owners := pod.GetOwnerReferences(); len(owners) == 0 {
-			recreate(pod)
+			v.output.add(pod, nil)
 		} else if owners[0].Kind == "Job" {
-			v.warn("the commands delete %s, which runs for Job %s. That Job then fails, or runs again on the old data", it.name(), shown(owners[0].Name))
+			v.warn("the commands delete %s, which runs for Job %s. That Job then fails, or runs again on the old data", shown(pod.String()), shown(owners[0].Name))
 		}
+	}
+}
+
+// deletePodsOf adds the command that deletes the Pods of a claim. It does nothing unless this very claim is being deleted.
+func (v *volumes) deletePodsOf(claim *manifest.Object) {
+	var names []string
+	for _, pod := range v.podsOf(claim) {
+		names = append(names, pod.GetName())
 	}
 	if len(names) > 0 {
 		v.output.run(deletePods, fmt.Sprintf("if %s | grep -q %s; then %s; fi",

@@ -135,7 +135,7 @@ func TestAVolumeThatIsBeingDeletedIsNotPromised(t *testing.T) {
 	s.volume("old", "Delete", "Released", "data", "data")
 	for _, o.Against = range []string{"", s.save()} {
 		text := extracted(t, o).Text()
-		wantText(t, text, "is losing its volume old", "a new volume, without its data", `"value":"Pending"}]' && kubectl replace --force`)
+		wantText(t, text, "is losing its volume old", "a new volume, without its data", noVolume, `"value":"Pending"}]' && kubectl replace --force`)
 		wantNoText(t, text, "gets its volume")
 	}
 	s.createNamespace()
@@ -144,6 +144,63 @@ func TestAVolumeThatIsBeingDeletedIsNotPromised(t *testing.T) {
 	result := extracted(t, o)
 	wantText(t, fmt.Sprint(result.Choices), "delete pvc data")
 	wantNoText(t, fmt.Sprint(result.Commands), "delete")
+	wantText(t, result.Commands[0], "patch pv old", retain)
+}
+
+func TestAClaimWithoutACertainVolumeCannotBind(t *testing.T) {
+	t.Parallel()
+	s, o := startShopWithClaim(t, retain)
+	s.deleteNamespace()
+	s.put("/k/persistentvolumes/old", inJSON("PersistentVolume", "", "old", "", `,"spec":{},"status":{"phase":"Available"}`))
+	for _, phase := range []string{"Released", "Bound", "Failed"} {
+		s.volume("later", "Delete", phase, "data", "second")
+		s.compact()
+		o.Against = s.save()
+		result := extracted(t, o)
+		wantText(t, written(t, result, "09-persistentvolumeclaim.yaml"), "volumeName: "+noVolume)
+		wantText(t, result.Commands[0], "patch pv later", retain)
+		wantNoText(t, fmt.Sprint(result.Commands), "claimRef")
+		for i, name := range []string{"old", "later"} {
+			wantText(t, result.Choices[i].Purpose, "the volume "+name, "deletes the Pending claim")
+			wantText(t, result.Choices[i].Command, noVolume, "patch pv "+name, "replace --force")
+		}
+	}
+	s.deletePrefix("/k/persistentvolumes/old")
+	o.Against = s.save()
+	wantText(t, extracted(t, o).Text(), "old (now gone) in the backup, and later since")
+}
+
+func TestAnOptionalCommandSaysWhatItDeletes(t *testing.T) {
+	t.Parallel()
+	s, o := startShopWithClaim(t, "Delete")
+	s.claim("logs", "old-logs", "")
+	o.Backup = s.save()
+	s.deleteNamespace()
+	s.createNamespace()
+	s.volume("old", "Delete", "Released", "data", "data")
+	s.volume("old-logs", retain, "Released", "logs", "logs")
+	s.claim("data", "new", "")
+	s.claim("logs", "new-logs", "")
+	s.add("pods", "Pod", "db", "", `,"spec":{"volumes":[{"persistentVolumeClaim":{"claimName":"data"}},{"persistentVolumeClaim":{"claimName":"logs"}}]}`)
+	o.Against = s.save()
+
+	result := extracted(t, o)
+	wantText(t, result.Choices[0].Purpose, "pause GitOps", "deletes the claim, Pod/db", "keeps the volume new")
+	wantText(t, written(t, result, "12-pod.yaml"), "name: db") // the main commands delete it with the claim logs
+}
+
+func TestWhatStaysAsItWasCreatedAgainIsNamed(t *testing.T) {
+	t.Parallel()
+	s, o := startShopWithClaim(t, retain)
+	const owner = `,"ownerReferences":[{"apiVersion":"v1","kind":"ConfigMap","name":"owner","uid":"owner","controller":true}]`
+	s.add("services/specs", serviceKind, "a", owner, `,"spec":{"clusterIP":"10.0.0.1"}`)
+	o.Backup = s.save()
+	s.deletePrefix("/k/persistentvolumeclaims/")
+	s.deletePrefix("/k/services/")
+	s.claim("data", "", "")
+	s.add("services/specs", serviceKind, "a", owner, `,"spec":{"clusterIP":"10.0.0.2"}`)
+	o.Against = s.save()
+	wantWarnings(t, extracted(t, o), "with no volume instead of old", "Service/a was created again by its controller")
 }
 
 func TestAnOwnedServiceIsNamed(t *testing.T) {
