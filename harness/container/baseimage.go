@@ -59,6 +59,7 @@ func (r *Runtime) fetchBase(ctx context.Context) (client.ImageInspectResult, err
 
 	switch err := r.BuildBaseImage(ctx, BuiltBaseImage); {
 	case err == nil:
+		r.say("drills use the base image %s, built from apt's mirror, because %s cannot be pulled", BuiltBaseImage, name)
 		return r.engine.api.ImageInspect(ctx, BuiltBaseImage)
 	case ctx.Err() != nil:
 		return image, fmt.Errorf("build the base image: %w", err)

@@ -102,9 +102,10 @@ func (c *comparison) addDeleted(it *item) {
 		it.leftOut = ""
 	}
 	var o *manifest.Object
-	if it.leftOut == "" {
+	switch it.leftOut {
+	case "":
 		o = c.load(it)
-	} else if it.leftOut == Owned {
+	case Owned:
 		c.warnOfOwned(it)
 	}
 
