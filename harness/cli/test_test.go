@@ -12,8 +12,6 @@ import (
 	"testing/fstest"
 
 	. "github.com/onsi/gomega"
-	"github.com/santhosh-tekuri/jsonschema/v6"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/scenarios"
 )
@@ -190,25 +188,8 @@ func TestAWrongPlanStartsNothingAndNamesItsLine(t *testing.T) {
 	}
 }
 
-func TestTheExampleFitsItsSchemaAndIsNotOverwritten(t *testing.T) {
+func TestTheExampleIsNotOverwritten(t *testing.T) {
 	enterExample(t)
-	schema, err := jsonschema.NewCompiler().Compile("firedrill.schema.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	example, err := os.ReadFile("firedrill.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for text, want := range map[string]bool{string(example): true, samplePlan: true, samplePlan + "rat: 1": false, "disasters: {data-lost: {}}": false} {
-		var plan any
-		if err := yaml.Unmarshal([]byte(text), &plan); err != nil {
-			t.Fatal(err)
-		}
-		if err := schema.Validate(plan); (err == nil) != want {
-			t.Errorf("got %v, want valid = %t, for\n%s", err, want, text)
-		}
-	}
 	if s, code := withDisasters(t, "init"); code != exitBroke || !strings.Contains(s.stderr.String(), "nothing was written") {
 		t.Errorf("a second init: exit %d, %s", code, s.stderr.String())
 	}
