@@ -159,7 +159,7 @@ func TestAReplacedClaimKeepsBothVolumesAndItsPod(t *testing.T) {
 		t.Errorf("got %s, want it to begin with the other volume", text)
 	}
 	wantText(t, result.Commands[0], "patch pv new", "Retain")
-	wantText(t, result.Commands[1], `"/metadata/uid","value":"data"}]' && kubectl patch pv old`, "&& kubectl --namespace shop delete pvc data")
+	wantText(t, result.Commands[1], `"/metadata/uid","value":"data"}]' && kubectl patch pv new`, `"Retain"}]' && kubectl patch pv old`, "&& kubectl --namespace shop delete pvc data")
 	wantText(t, result.Commands[2], "then kubectl --namespace shop delete pod --ignore-not-found db")
 	wantText(t, written(t, result, "12-pod.yaml"), "name: db")
 }

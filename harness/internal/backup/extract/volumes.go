@@ -127,7 +127,8 @@ func (v *volumes) candidatesOf(it *item, was, is *manifest.Object) candidates {
 			continue
 		}
 		c.all = append(c.all, pv)
-		isSuccessors := (is != nil && (pv.name == is.Text("spec", "volumeName") || pv.claimUID == string(is.GetUID()))) ||
+		isInUse := is != nil && (pv.name == is.Text("spec", "volumeName") || pv.claimUID == string(is.GetUID()))
+		isSuccessors := (isInUse && pv.newest().Created > it.now.Created) || // an older one may have the data
 			(v.self.last != nil && v.self.now != nil && pv.newest().Created > v.self.now.Created)
 		if it.isFromBackup() && pv.newest().Modified > v.backup.Revision && !isSuccessors {
 			c.rivals = append(c.rivals, pv)
@@ -175,10 +176,15 @@ func (v *volumes) report(it *item, c candidates, other string) {
 func (v *volumes) protect(c candidates) {
 	for _, pv := range c.all {
 		if pv.policy != retain && pv.claimUID != "" {
-			v.output.run(retainVolumes, kubectl(patchArgs("pv", pv.name, operation{"replace", "/spec/persistentVolumeReclaimPolicy", retain})...))
+			v.output.run(retainVolumes, keep(pv))
 			v.warn("the commands change the reclaim policy of the volume %s from %s to Retain, so that its data is kept", shown(pv.name), shown(pv.policy))
 		}
 	}
+}
+
+// keep returns the command that makes a volume outlive its claim.
+func keep(pv *volume) string {
+	return kubectl(patchArgs("pv", pv.name, operation{"replace", "/spec/persistentVolumeReclaimPolicy", retain})...)
 }
 
 // follow binds the volume of a claim that is written. Unless that is certain, the claim asks for a volume that it cannot get, so
@@ -337,6 +343,9 @@ func (v *volumes) offerRebind(it *item, is *manifest.Object, offered []*volume) 
 
 	deletes := false
 	for _, pv := range offered {
+		if pv.name == is.Text("spec", "volumeName") && pv.claimUID == string(is.GetUID()) {
+			continue
+		}
 		purpose := fmt.Sprintf("To give %s %s", it.name(), volumeText(pv.name))
 		if mustReplace(is, pv) {
 			deletes = true
@@ -365,6 +374,9 @@ func (v *volumes) rebind(it *item, is *manifest.Object, pv *volume) {
 	}
 
 	if mustReplace(is, pv) {
+		if inUse := v.all[other]; inUse != nil && inUse.policy != retain && current(inUse.history) != nil {
+			steps = slices.Insert(steps, 0, keep(inUse)) // in any phase, and even if it is being deleted
+		}
 		steps = slices.Concat([]string{v.output.kubectl(patchArgs("pvc", it.meta.Name, hasUID(is))...)}, steps,
 			[]string{v.output.kubectl("delete", "pvc", it.meta.Name, "--wait=false")})
 		v.deletePodsOf(is)

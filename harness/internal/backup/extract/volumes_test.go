@@ -225,3 +225,37 @@ func TestManagersAreRestoredOnlyForWhatWasCreated(t *testing.T) {
 	must(t, err)
 	wantText(t, string(out), "patch", "kept")
 }
+
+func TestAVolumeThatTheOperatorHasChosenStays(t *testing.T) {
+	t.Parallel()
+	s, o := startShopWithClaim(t, retain)
+	s.deleteNamespace()
+	s.volume("old", retain, "Released", "data", "data")
+	s.volume("later", retain, "Released", "data", "second")
+	s.createNamespace()
+	s.claim("data", "later", "")
+	s.volume("later", retain, "Bound", "data", "data")
+	s.compact()
+	o.Against = s.save()
+
+	result := extracted(t, o)
+	wantNoText(t, fmt.Sprint(result.Commands), "patch pv", "delete")
+	wantText(t, fmt.Sprint(result.Choices), "patch pv old")
+	wantNoText(t, fmt.Sprint(result.Choices), "patch pv later")
+}
+
+func TestAClaimIsDeletedOnlyAfterItsVolumeIsRetained(t *testing.T) {
+	t.Parallel()
+	s, o := startShopWithClaim(t, retain)
+	s.deleteNamespace()
+	s.createNamespace()
+	s.volume("old", retain, "Released", "data", "data")
+	s.claim("data", "new", "")
+	s.volume("new", "Delete", "Available", "data", "") // it may be bound before the commands run
+	o.Against = s.save()
+
+	commands := extracted(t, o).Commands
+	deletion := commands[slices.IndexFunc(commands, func(command string) bool { return strings.Contains(command, "delete pvc") })]
+	before, _, _ := strings.Cut(deletion, "delete pvc")
+	wantText(t, before, "patch pv new", retain)
+}
