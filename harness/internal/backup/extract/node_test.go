@@ -14,6 +14,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// startTime is the least age of a ready Pod. A controller treats a Pod differently while its containers start.
+const startTime = 3 * time.Second
+
 // node plays the scheduler, the kubelets of two nodes and a provisioner of volumes. A Pod becomes ready when its claims are bound,
 // unless its image is "broken".
 type node struct {
@@ -92,7 +95,7 @@ func (n node) run(ctx context.Context, pod corev1.Pod, claims []corev1.Persisten
 			target = a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms[0].MatchFields[0].Values[0]
 		}
 		n.call(ctx, http.MethodPost, path+"/binding", fmt.Sprintf(`{"metadata": {"name": %q, "uid": %q}, "target": {"name": %q}}`, pod.Name, pod.UID, target), nil)
-	case pod.Status.Phase == corev1.PodPending && pod.Spec.Containers[0].Image != "broken":
+	case pod.Status.Phase == corev1.PodPending && pod.Spec.Containers[0].Image != "broken" && time.Since(pod.CreationTimestamp.Time) > startTime:
 		n.call(ctx, http.MethodPatch, path+"/status",
 			fmt.Sprintf(`{"metadata": {"uid": %q}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}`, pod.UID), nil)
 	}
