@@ -128,13 +128,22 @@ func gitOpsSync(namespace, edit string) string {
 	return fmt.Sprintf("sed -e 's/NAMESPACE/%s/' -e '%s' testdata/workloads.yaml | kubectl apply --server-side --field-manager gitops -f -", namespace, edit)
 }
 
-// follow runs the printed commands.
+// follow runs the printed commands, and chooses the old data. The command for an empty volume comes after that, and must refuse.
 func (p *controlPlane) follow(r Result) {
 	p.t.Helper()
 	p.t.Log(r.Text(), strings.Join(r.Warnings, "\n"))
+	var purpose string
 	for line := range strings.Lines(r.Text()) {
-		if strings.HasPrefix(line, "  kubectl ") || strings.HasPrefix(line, "  sh ") || strings.HasPrefix(line, "  if ") {
+		switch {
+		case line == "\n":
+		case !strings.HasPrefix(line, "  kubectl ") && !strings.HasPrefix(line, "  sh ") && !strings.HasPrefix(line, "  if "):
+			purpose = line
+		case !strings.Contains(purpose, "without its data"):
 			p.shell(line)
+		default:
+			if _, err := p.tryShell(p.t.Context(), line); err == nil {
+				p.t.Errorf("%s has replaced a claim that had its old volume", line)
+			}
 		}
 	}
 }
@@ -153,7 +162,7 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 	p.shell(`kubectl -n shop patch order first --subresource status --type merge -p '{"status": {"state": "done"}}'`)
 
 	// The rollouts get stuck. That of the StatefulSet has stopped one Pod, and that of the DaemonSet one of two.
-	const ready = `^Deployment/paused 2 \nDeployment/stuck 2 \nStatefulSet/queue 1 \n%s(Persistent\S+ Bound \S+\n){2}Service/front  \d+\n$`
+	const ready = `^Deployment/paused 2 \nDeployment/stuck 2 \nStatefulSet/queue 1 \n%s(Persistent\S+ Bound \S+\n){3}Service/front  \d+\n$`
 	const stuck = "s/image: next/image: broken/"
 	p.shell("kubectl -n shop apply --server-side --field-manager gitops -f testdata/rollouts.yaml")
 	p.awaitOutput(serving("shop"), fmt.Sprintf(ready, `StatefulSet/rolling 2 \nDaemonSet/agent 2 \n`))
@@ -179,7 +188,7 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 	p.shell("kubectl delete --timeout 3m namespace/shop namespace/synced && kubectl delete crd/orders.example.com")
 	p.shell("kubectl create service clusterip later --tcp 80 --clusterip " + string(taken))
 	p.shell(gitOpsSync("synced", stuck))
-	p.awaitOutput(serving("synced"), `StatefulSet/queue 1 \n(Persistent\S+ Bound \S+\n){2}`)
+	p.awaitOutput(serving("synced"), `StatefulSet/queue 1 \n(Persistent\S+ Bound \S+\n){3}`)
 	p.awaitOutput("kubectl -n synced get deployment paused -o jsonpath={.status.readyReplicas}", "2")
 	o.Against = p.save()
 	wantRefusal(t, o, "/secrets/shop/db (encrypted")
@@ -194,6 +203,12 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 		wantText(t, result.Text(), "  1 Job.batch\n  1 Order.example.com\n")
 		if warnings := strings.Join(result.Warnings, "\n"); strings.Contains(warnings, "loses fields") {
 			t.Errorf("got the warnings %s, want none about unknown fields", warnings)
+		}
+
+		wantText(t, result.Text(), "PersistentVolumeClaim/logs is losing its volume", noVolume)
+		otherCluster := strings.Replace(result.Commands[0], "kube-system", "default", 1)
+		if _, err := p.tryShell(t.Context(), otherCluster); err == nil || !strings.Contains(err.Error(), "\nStop: ") {
+			t.Errorf("got %v with the UID of another cluster, want a refusal", err)
 		}
 
 		p.follow(result)
@@ -218,13 +233,12 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 		p := p.in(t)
 		o.Namespace = "synced"
 		result := extracted(t, o)
-		if text := result.Text(); !strings.HasPrefix(text, "PersistentVolumeClaim/data-queue-0 already has another volume") {
-			t.Errorf("got %s, want it to begin with the other volumes", text)
-		}
+		beginning, _, _ := strings.Cut(result.Text(), "\nbackup ")
+		wantText(t, beginning, "PersistentVolumeClaim/logs is losing its volume", "PersistentVolumeClaim/data-queue-0 already has another volume")
 		p.follow(result)
 		p.awaitOutput(serving("synced"), "^"+regexp.QuoteMeta(want["synced"])+"$")
-		if got := strings.Count(string(p.shell("kubectl get pv")), "Released"); got != 2 {
-			t.Errorf("got %d released volumes, want the two that the sync had created", got)
+		if got := strings.Count(string(p.shell("kubectl get pv")), "Released"); got != 3 {
+			t.Errorf("got %d released volumes, want the three that the sync had created", got)
 		}
 		if got := string(p.shell(addresses)); got != oldAddresses {
 			t.Errorf("got the cluster IPs %s, want %s", got, oldAddresses)

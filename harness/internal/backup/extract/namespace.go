@@ -23,16 +23,20 @@ const (
 	serviceFolder = "/services/specs/"
 )
 
+// systemKey ends the key of the namespace whose UID identifies a cluster, because it cannot be deleted.
+const systemKey = "/namespaces/" + metav1.NamespaceSystem
+
 // mayBelongTo reports whether an etcd key may be that of a namespace, or of an object in it.
 func mayBelongTo(namespace, key string) bool {
 	folder, name := path.Split(key)
 	return (name == namespace && strings.HasSuffix(folder, "/namespaces/")) || strings.HasSuffix(folder, "/"+namespace+"/")
 }
 
-// isShared reports whether an etcd key may be that of an object on which any namespace depends: a definition, a volume, or a
-// Service that holds addresses and ports.
+// isShared reports whether an etcd key may be that of an object on which any namespace depends: a definition, a volume, a
+// Service that holds addresses and ports, or the namespace that identifies the cluster.
 func isShared(key string) bool {
-	return strings.Contains(key, manifest.DefinitionFolder) || strings.Contains(key, volumeFolder) || strings.Contains(key, serviceFolder)
+	return strings.Contains(key, manifest.DefinitionFolder) || strings.Contains(key, volumeFolder) || strings.Contains(key, serviceFolder) ||
+		strings.HasSuffix(key, systemKey)
 }
 
 // item is an object of the namespace.
@@ -41,6 +45,8 @@ type item struct {
 	meta    *manifest.Metadata // of the version before; nil if not even that can be read
 	problem error              // why that version cannot be read completely
 	leftOut Reason             // if it was deleted
+
+	inRollout bool // it is an old Pod that is written, or its StatefulSet or DaemonSet
 }
 
 // before returns the last version before its deletion, or else the backup's, or else the current one.

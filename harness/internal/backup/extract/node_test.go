@@ -73,9 +73,13 @@ func (n node) provision(ctx context.Context, c corev1.PersistentVolumeClaim) {
 	if c.Spec.VolumeName != "" || c.DeletionTimestamp != nil || c.Annotations["volume.kubernetes.io/storage-provisioner"] == "" {
 		return
 	}
-	n.call(ctx, http.MethodPost, "persistentvolumes", fmt.Sprintf(`{"metadata": {"name": "pvc-%s"}, "spec": {"capacity": {"storage": "1Gi"},
-		"accessModes": ["ReadWriteOnce"], "storageClassName": "disk", "persistentVolumeReclaimPolicy": "Retain",
-		"csi": {"driver": "disk.example.com", "volumeHandle": %[1]q}, "claimRef": {"namespace": %q, "name": %q, "uid": %[1]q}}}`, c.UID, c.Namespace, c.Name), nil)
+	policy := corev1.PersistentVolumeReclaimRetain
+	if c.Name == "logs" {
+		policy = corev1.PersistentVolumeReclaimDelete // nobody deletes it, as if the provisioner were slow
+	}
+	n.call(ctx, http.MethodPost, "persistentvolumes", fmt.Sprintf(`{"metadata": {"name": "pvc-%s", "annotations": {"pv.kubernetes.io/provisioned-by": "disk.example.com"}}, "spec": {"capacity": {"storage": "1Gi"},
+		"accessModes": ["ReadWriteOnce"], "storageClassName": "disk", "persistentVolumeReclaimPolicy": %q,
+		"csi": {"driver": "disk.example.com", "volumeHandle": %[1]q}, "claimRef": {"namespace": %[3]q, "name": %q, "uid": %[1]q}}}`, c.UID, policy, c.Namespace, c.Name), nil)
 }
 
 func (n node) run(ctx context.Context, pod corev1.Pod, claims []corev1.PersistentVolumeClaim) {

@@ -45,6 +45,7 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) error
 	c := &comparison{namespace: n, output: newOutput(x.Out, x.Namespace), definitions: map[string]*definition{}}
 	c.volumes = &volumes{namespace: n, output: c.output}
 	c.services = &services{namespace: n, output: c.output}
+	c.requireCluster()
 	if n.isTerminating {
 		x.warn("the namespace is still being deleted, so all its objects count as deleted. The commands wait until it is gone")
 		c.output.run(awaitDeletion, "kubectl wait --for delete --timeout 10m namespace/"+x.Namespace)
@@ -55,6 +56,7 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) error
 			it.leftOut = c.reasonFromMetadata(it)
 		}
 	}
+	c.findRollouts()
 	for _, it := range n.items {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -79,6 +81,16 @@ func (x *extraction) extractNamespace(ctx context.Context, out *directory) error
 	return c.output.write(out, &x.Result)
 }
 
+// requireCluster adds the first command, which fails if kubectl's context is another cluster.
+func (c *comparison) requireCluster() {
+	system := c.object(c.shared[systemKey].newest())
+	if system == nil {
+		return
+	}
+	c.output.run(checkCluster, fmt.Sprintf("%s | grep -qxF %s || { echo 'Stop: kubectl does not reach the cluster of this backup.' >&2; false; }",
+		kubectl("get", "namespace", system.GetName(), "-o", "jsonpath={.metadata.uid}"), words.Quote(string(system.GetUID()))))
+}
+
 // reasonFromMetadata returns why a deleted object is left out, as far as its history and its metadata show that.
 func (c *comparison) reasonFromMetadata(it *item) Reason {
 	if reason := c.reasonToLeaveOut(c.deletion, it.fate); reason != "" || it.meta == nil || it == c.self {
@@ -98,9 +110,6 @@ func (c *comparison) reasonFromMetadata(it *item) Reason {
 
 // addDeleted lists a deleted object, and writes it unless there is a reason against that.
 func (c *comparison) addDeleted(it *item) {
-	if it.leftOut == Owned && c.keepsServing(it) {
-		it.leftOut = ""
-	}
 	var o *manifest.Object
 	switch it.leftOut {
 	case "":
@@ -124,9 +133,12 @@ func (c *comparison) addDeleted(it *item) {
 	if o.Kind() == claimKind {
 		c.volumes.follow(it, o)
 	}
-	if o.Kind() == serviceKind {
+	switch {
+	case o.Kind() == serviceKind:
 		c.services.add(o)
-	} else {
+	case it.inRollout:
+		c.addToRollouts(o)
+	default:
 		c.output.add(o, d.object)
 	}
 }

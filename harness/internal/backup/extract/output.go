@@ -3,6 +3,7 @@ package extract
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"path"
 	"path/filepath"
@@ -19,6 +20,8 @@ const (
 	accountDir  = "account"
 	claimsDir   = "claims"
 	optionalDir = "optional"
+	oldPodsDir  = "old-pods"
+	rolloutsDir = "rollouts"
 )
 
 const managersFile = "managers.sh"
@@ -27,7 +30,8 @@ const managersFile = "managers.sh"
 type stage int
 
 const (
-	retainVolumes stage = iota
+	checkCluster stage = iota
+	retainVolumes
 	awaitDeletion
 	createDefinitions
 	applyAccount
@@ -36,8 +40,9 @@ const (
 	awaitRelease
 	createClaims
 	createObjects
-	restoreManagers
 	restorePorts
+	createRollouts
+	restoreManagers
 	stages
 )
 
@@ -49,6 +54,8 @@ type output struct {
 	claims         []*manifest.File          // the singles that the commands create
 	commands       [stages][]string
 	failed         error
+
+	minReadySeconds int64 // the longest of the workloads in rolloutsDir
 }
 
 func newOutput(dir, namespace string) *output {
@@ -112,6 +119,11 @@ func (o *output) add(object, definition *manifest.Object) {
 	if object.MayRunAgain(definition) {
 		name = path.Join(reviewDir, manifest.SafeName(object.Kind()))
 	}
+	o.addTo(name, object, definition)
+}
+
+// addTo is like add for the file with a path, which has no extension.
+func (o *output) addTo(name string, object, definition *manifest.Object) {
 	if o.files[name] == nil {
 		o.files[name] = new(manifest.File)
 	}
@@ -194,6 +206,16 @@ func (o *output) write(out *directory, r *Result) error {
 	}
 	if dirs["."] {
 		o.run(createObjects, "kubectl create -f "+words.Quote(o.dir))
+	}
+	if dirs[oldPodsDir] {
+		wait := "kubectl wait --for condition=Ready --timeout 10m -f " + o.quoted(oldPodsDir)
+		if o.minReadySeconds > 0 {
+			wait += fmt.Sprintf(" && sleep %d", o.minReadySeconds+1) // Kubernetes stores the time of readiness in whole seconds
+		}
+		o.run(createRollouts, "kubectl create -f "+o.quoted(oldPodsDir), wait)
+	}
+	if dirs[rolloutsDir] {
+		o.run(createRollouts, "kubectl create -f "+o.quoted(rolloutsDir))
 	}
 	if script := manifest.ManagersScript(created...); script != nil {
 		o.singles[managersFile] = script

@@ -1,9 +1,12 @@
 package extract
 
 import (
+	"path"
 	"reflect"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/kube/manifest"
 )
@@ -14,20 +17,48 @@ const (
 	daemonSetKind   = "DaemonSet.apps"
 )
 
-// keepsServing reports whether an owned object must be written, because it served and its controller would not create it again. A
-// controller creates only the newest version, and a paused one nothing. It adopts the object by its labels.
-func (c *comparison) keepsServing(it *item) bool {
-	_, controller := c.controllerOf(it.meta)
-	if controller == nil || controller.last == nil || controller.leftOut != "" {
-		return false
+// findRollouts includes the deleted objects that served, and that their controllers would not create again. A controller creates
+// only the newest version, and a paused one nothing. It adopts the objects by their labels.
+func (c *comparison) findRollouts() {
+	for _, it := range c.items {
+		if it.now != nil || it.meta == nil || (it.leftOut != Owned && it.leftOut != "") {
+			continue
+		}
+		_, controller := c.controllerOf(it.meta)
+		if controller == nil || controller.last == nil || controller.leftOut != "" {
+			continue
+		}
+		switch kind := controller.meta.Kind; {
+		case kind == deploymentKind && it.meta.Kind == "ReplicaSet.apps" && c.isNeededReplicaSet(it, controller):
+			it.leftOut = ""
+		case (kind == statefulSetKind || kind == daemonSetKind) && it.meta.Kind == "Pod" && controller.now == nil && isOldPod(it.meta, c.workload(controller)):
+			it.leftOut = ""
+			if isReady(c.object(it.last)) {
+				it.inRollout = true
+				controller.inRollout = true
+			}
+		}
 	}
-	switch kind := controller.meta.Kind; {
-	case kind == deploymentKind && it.meta.Kind == "ReplicaSet.apps":
-		return c.isNeededReplicaSet(it, controller)
-	case (kind == statefulSetKind || kind == daemonSetKind) && it.meta.Kind == "Pod" && controller.now == nil:
-		return isOldPod(it.meta, c.workload(controller))
+}
+
+// addToRollouts writes an old Pod, or the workload that must wait for it. A DaemonSet and a parallel StatefulSet replace an old Pod
+// at once unless it is available. See rollingUpdate in pkg/controller/daemon/update.go of Kubernetes, and
+// updateStatefulSetAfterInvariantEstablished in pkg/controller/statefulset.
+func (c *comparison) addToRollouts(o *manifest.Object) {
+	if o.Kind() == "Pod" {
+		c.output.addTo(path.Join(oldPodsDir, o.FileName()), o, nil)
+		return
 	}
-	return false
+	seconds, _ := o.Map("spec")["minReadySeconds"].(int64)
+	c.output.minReadySeconds = max(c.output.minReadySeconds, seconds)
+	c.output.addTo(path.Join(rolloutsDir, o.FileName()), o, nil)
+}
+
+// isReady reports whether a Pod, which may be nil, was ready.
+func isReady(pod *manifest.Object) bool {
+	return pod != nil && slices.ContainsFunc(pod.List("status", "conditions"), func(condition map[string]any) bool {
+		return condition["type"] == string(corev1.PodReady) && condition["status"] == string(corev1.ConditionTrue)
+	})
 }
 
 // workload returns a controller before its deletion, or nil. It remembers one, because the objects of a controller are neighbours.

@@ -443,15 +443,21 @@ func (v *volumes) recreatePodsOf(claim *manifest.Object) {
 	}
 }
 
-// deletePodsOf adds the command that deletes the Pods of a claim. It does nothing unless this very claim is being deleted.
+// controlledPods is a template for kubectl. It prints the Pods that have an owner and mount the claim whose name is filled in.
+const controlledPods = `{{range $pod := .items}}{{if .metadata.ownerReferences}}{{range .spec.volumes}}{{with .persistentVolumeClaim}}` +
+	`{{if eq .claimName %q}}{{$pod.metadata.name}} {{end}}{{end}}{{end}}{{end}}{{end}}`
+
+// deletePodsOf adds the command that deletes the Pods of a claim. It does nothing unless this very claim is being deleted. It also
+// asks for the Pods that controllers have created since the snapshot, because each of them would hold the claim.
 func (v *volumes) deletePodsOf(claim *manifest.Object) {
 	var names []string
 	for _, pod := range v.podsOf(claim) {
 		names = append(names, pod.GetName())
 	}
 	if len(names) > 0 {
-		v.output.run(deletePods, fmt.Sprintf("if %s | grep -q %s; then %s; fi",
+		v.output.run(deletePods, fmt.Sprintf("if %s | grep -q %s; then %s $(%s); fi",
 			v.output.kubectl("get", "pvc", claim.GetName(), "--ignore-not-found", "-o", "jsonpath={.metadata.uid}/{.metadata.deletionTimestamp}"),
-			words.Quote("^"+string(claim.GetUID())+"/."), v.output.kubectl(append([]string{"delete", "pod", "--ignore-not-found"}, names...)...)))
+			words.Quote("^"+string(claim.GetUID())+"/."), v.output.kubectl(append([]string{"delete", "pod", "--ignore-not-found"}, names...)...),
+			v.output.kubectl("get", "pod", "-o", "go-template="+fmt.Sprintf(controlledPods, claim.GetName()))))
 	}
 }

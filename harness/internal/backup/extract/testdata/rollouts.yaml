@@ -3,6 +3,7 @@ kind: StatefulSet
 metadata: {name: rolling, labels: {tier: workload}}
 spec:
   replicas: 2
+  podManagementPolicy: Parallel
   selector: {matchLabels: {app: rolling}}
   template:
     metadata: {labels: {app: rolling}}
@@ -12,6 +13,7 @@ apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: agent, labels: {tier: workload}}
 spec:
+  minReadySeconds: 1
   selector: {matchLabels: {app: agent}}
   template:
     metadata: {labels: {app: agent}}

@@ -18,7 +18,7 @@ spec:
     metadata: {labels: {app: paused}}
     spec:
       containers: [{name: main, image: first}]
-      volumes: [{name: files, persistentVolumeClaim: {claimName: files}}]
+      volumes: [{name: files, persistentVolumeClaim: {claimName: files}}, {name: logs, persistentVolumeClaim: {claimName: logs}}]
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -46,6 +46,12 @@ spec:
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: files, namespace: NAMESPACE, labels: {tier: workload}}
+spec: {storageClassName: disk, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+# Its volume gets the reclaim policy Delete.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: logs, namespace: NAMESPACE, labels: {tier: workload}}
 spec: {storageClassName: disk, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 ---
 apiVersion: v1
