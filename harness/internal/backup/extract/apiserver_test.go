@@ -154,7 +154,8 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 	config, err := filepath.Abs("testdata/encryption.yaml")
 	must(t, err)
 	p := startControlPlane(t, config)
-	p.shell("kubectl create -f testdata/definition.yaml && kubectl wait --for condition=Established -f testdata/definition.yaml")
+	p.shell("kubectl create -f testdata/definition.yaml")
+	p.awaitShell("kubectl get orders")
 	p.shell(gitOpsSync("shop", "") + " && " + gitOpsSync("synced", "") + " && kubectl -n shop apply --server-side --field-manager gitops -f testdata/shop.yaml")
 	p.shell("kubectl -n shop create -f testdata/odd.yaml")
 	p.shell(`kubectl -n shop patch configmap dependent -p '{"metadata": {"ownerReferences": [{"apiVersion": "v1", "kind": "Secret", "name": "db", "uid": "'` +
@@ -166,6 +167,7 @@ func TestDeletedNamespacesReturnToARealAPIServer(t *testing.T) {
 	const stuck = "s/image: next/image: broken/"
 	p.shell("kubectl -n shop apply --server-side --field-manager gitops -f testdata/rollouts.yaml")
 	p.awaitOutput(serving("shop"), fmt.Sprintf(ready, `StatefulSet/rolling 2 \nDaemonSet/agent 2 \n`))
+	p.awaitOutput("kubectl -n shop get daemonset agent -o jsonpath={.status.numberAvailable}", "2")
 	p.awaitOutput(serving("synced"), fmt.Sprintf(ready, ""))
 	p.shell(gitOpsSync("shop", stuck) + " && " + gitOpsSync("synced", stuck) + " && kubectl -n shop rollout pause deployment/paused")
 	p.shell("sed '" + stuck + "' testdata/rollouts.yaml | kubectl -n shop apply --server-side --field-manager gitops -f -")

@@ -46,7 +46,7 @@ type item struct {
 	problem error              // why that version cannot be read completely
 	leftOut Reason             // if it was deleted
 
-	inRollout bool // it is an old Pod that is written, or its StatefulSet or DaemonSet
+	inRollout bool // it is a workload that must wait for its old Pods, or one of them
 }
 
 // before returns the last version before its deletion, or else the backup's, or else the current one.

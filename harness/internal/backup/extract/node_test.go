@@ -101,6 +101,7 @@ func (n node) run(ctx context.Context, pod corev1.Pod, claims []corev1.Persisten
 		n.call(ctx, http.MethodPost, path+"/binding", fmt.Sprintf(`{"metadata": {"name": %q, "uid": %q}, "target": {"name": %q}}`, pod.Name, pod.UID, target), nil)
 	case pod.Status.Phase == corev1.PodPending && pod.Spec.Containers[0].Image != "broken" && time.Since(pod.CreationTimestamp.Time) > startTime:
 		n.call(ctx, http.MethodPatch, path+"/status",
-			fmt.Sprintf(`{"metadata": {"uid": %q}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}`, pod.UID), nil)
+			fmt.Sprintf(`{"metadata": {"uid": %q}, "status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": %q}]}}`,
+				pod.UID, time.Now().UTC().Format(time.RFC3339)), nil)
 	}
 }

@@ -286,11 +286,16 @@ func (c *comparison) addDefinitions() {
 	}
 }
 
+// wentBefore reports whether the history shows that a deleted object went before the deletion of another one began.
+func (c *comparison) wentBefore(it, other *item) bool {
+	return it.deletedAt < other.deletedAt && (it.deletedAt > 0 || other.deletedAt > c.against.facts.Compacted)
+}
+
 // warnOfEarlierDeletions names the objects of the backup that come back, although they did not go with the namespace.
 func (c *comparison) warnOfEarlierDeletions() {
 	var names []string
 	for _, it := range c.items {
-		if it.now == nil && it.leftOut == "" && it.deletedAt < c.self.deletedAt && (it.deletedAt > 0 || c.self.deletedAt > c.against.facts.Compacted) {
+		if it.now == nil && it.leftOut == "" && c.wentBefore(it, c.self) {
 			names = append(names, it.name())
 		}
 	}

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"github.com/google/go-cmp/cmp"
 )
 
@@ -159,9 +162,11 @@ func TestAReplacedClaimKeepsBothVolumesAndItsPod(t *testing.T) {
 		t.Errorf("got %s, want it to begin with the other volume", text)
 	}
 	wantText(t, result.Commands[0], "patch pv new", "Retain")
-	wantText(t, result.Commands[1], `"/metadata/uid","value":"data"}]' && kubectl patch pv new`, `"Retain"}]' && kubectl patch pv old`, "&& kubectl --namespace shop delete pvc data")
-	wantText(t, result.Commands[2], "then kubectl --namespace shop delete pod --ignore-not-found db")
-	wantText(t, written(t, result, "12-pod.yaml"), "name: db")
+	wantNoText(t, fmt.Sprint(result.Commands), "delete")
+	wantText(t, result.Choices[0].Command, `"/metadata/uid","value":"data"}]' && kubectl patch pv new`, `"Retain"}]' && kubectl patch pv old`, "&& kubectl --namespace shop delete pvc data")
+	wantText(t, result.Choices[0].Command, "(set -- db $(", "delete pod")
+	wantText(t, result.Choices[1].Command, "optional/pod-db.yaml")
+	wantText(t, written(t, result, "optional/pod-db.yaml"), "name: db")
 }
 
 func TestServicesKeepWhatIsFree(t *testing.T) {
@@ -206,4 +211,26 @@ func TestWhatMayRunAgainWaitsForAReview(t *testing.T) {
 	if len(files) != 2 || len(result.Commands) != 1 || len(result.Review) != 1 {
 		t.Errorf("got the files %q and the commands %q, want one command for the namespace and the rule", files, result.Commands)
 	}
+}
+
+func TestWhatCannotReturnIsNamed(t *testing.T) {
+	t.Parallel()
+	s := startShop(t)
+	store := func(key, version, kind string, meta metav1.ObjectMeta, more string) {
+		meta.Namespace = "shop"
+		raw, err := (&metav1.PartialObjectMetadata{ObjectMeta: meta}).Marshal()
+		must(t, err)
+		value, err := (&runtime.Unknown{TypeMeta: runtime.TypeMeta{APIVersion: version, Kind: kind}, Raw: append(raw, more...)}).Marshal()
+		must(t, err)
+		s.put(key, "k8s\x00"+string(value))
+	}
+	const specWithUnknownField = "\x12\x04\xd2\x05\x01x"
+	store("/k/pods/shop/web", "v1", "Pod", metav1.ObjectMeta{Name: "web"}, specWithUnknownField)
+	store("/k/podcertificaterequests/shop/web", "certificates.k8s.io/v1beta1", "PodCertificateRequest",
+		metav1.ObjectMeta{Name: "web", OwnerReferences: []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "web"}}}, "")
+	s.add("services/specs", serviceKind, "front", "", `,"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}`)
+
+	result := extracted(t, Options{Backup: s.save(), Namespace: "shop"})
+	wantWarnings(t, result, "Pod/web: it loses fields", "Service/front: it gets a new load balancer")
+	wantText(t, result.Text(), "PodCertificateRequest.certificates.k8s.io/web (left out: owned)")
 }

@@ -18,7 +18,6 @@ import (
 const (
 	reviewDir   = "review"
 	accountDir  = "account"
-	claimsDir   = "claims"
 	optionalDir = "optional"
 	oldPodsDir  = "old-pods"
 	rolloutsDir = "rollouts"
@@ -40,9 +39,8 @@ const (
 	awaitRelease
 	createClaims
 	createObjects
-	restorePorts
-	createRollouts
 	restoreManagers
+	restorePorts
 	stages
 )
 
@@ -51,7 +49,6 @@ type output struct {
 	dir, namespace string
 	files          map[string]*manifest.File // for each kind, by the path without its extension
 	singles        map[string][]byte         // files of one object, by their path
-	claims         []*manifest.File          // the singles that the commands create
 	commands       [stages][]string
 	failed         error
 
@@ -67,17 +64,10 @@ func (o *output) run(s stage, commands ...string) { o.commands[s] = append(o.com
 // aside returns the commands that a function adds as one command, and keeps them out of the main ones.
 func (o *output) aside(add func()) string {
 	commands := o.commands
-	claims := o.claims
 	o.commands = [stages][]string{}
 	add()
 	steps := slices.Concat(o.commands[:]...)
 	o.commands = commands
-	o.claims = claims
-	for i, step := range steps {
-		if strings.Contains(step, " || ") {
-			steps[i] = "{ " + step + "; }"
-		}
-	}
 	return strings.Join(steps, " && ")
 }
 
@@ -131,13 +121,13 @@ func (o *output) addTo(name string, object, definition *manifest.Object) {
 	o.failed = cmp.Or(o.failed, o.files[name].Add(object))
 }
 
-// addSingle cleans an object, and gives it a file of its own. It returns the path as a word of a command.
-func (o *output) addSingle(dir string, object *manifest.Object) (string, *manifest.File) {
+// addSingle cleans an object, and gives it a file of its own in optionalDir. It returns the path as a word of a command.
+func (o *output) addSingle(object *manifest.Object) (string, *manifest.File) {
 	object.Clean(nil)
 	file := new(manifest.File)
 	o.failed = cmp.Or(o.failed, file.Add(object))
 	text, extension := file.Encode()
-	name := path.Join(dir, manifest.SafeName(object.String()))
+	name := path.Join(optionalDir, manifest.SafeName(object.String()))
 	for o.singles[name+extension] != nil { // long names are cut
 		name += "+"
 	}
@@ -157,8 +147,14 @@ func (o *output) withManagers(command, name string, file *manifest.File) string 
 
 // offer writes an object that the operator may want to create or replace, and returns the command for that.
 func (o *output) offer(verb string, object *manifest.Object) string {
-	name, file := o.addSingle(optionalDir, object)
+	name, file := o.addSingle(object)
 	return o.withManagers("kubectl "+verb+" -f "+name, path.Join(optionalDir, manifest.SafeName(object.String())), file)
+}
+
+// offerUnlessCreated is like offer for an object that a controller may create first.
+func (o *output) offerUnlessCreated(object *manifest.Object) string {
+	name, file := o.addSingle(object)
+	return o.withManagers("{ kubectl create -f "+name+" || kubectl get -f "+name+"; }", path.Join(optionalDir, manifest.SafeName(object.String())), file)
 }
 
 // separateAccount moves a default ServiceAccount with settings into a directory that is applied, together with the namespace.
@@ -175,10 +171,19 @@ func (o *output) separateAccount() {
 	}
 }
 
+// awaitOldPods returns the command that waits until their workloads would count the old Pods as available.
+func (o *output) awaitOldPods() string {
+	command := "kubectl wait --for condition=Ready --timeout 10m -f " + o.quoted(oldPodsDir)
+	if o.minReadySeconds > 0 {
+		command += fmt.Sprintf(" && sleep %d", o.minReadySeconds+1) // Kubernetes stores the time of readiness in whole seconds
+	}
+	return command
+}
+
 // write writes the files, and puts the commands into the result. out may be nil.
 func (o *output) write(out *directory, r *Result) error {
 	o.separateAccount()
-	created := o.claims
+	var created []*manifest.File
 	dirs := map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(o.files)) {
 		file := o.files[name]
@@ -189,17 +194,23 @@ func (o *output) write(out *directory, r *Result) error {
 			o.failed = cmp.Or(o.failed, out.write(name+extension, text, 0o600))
 		}
 		dirs[path.Dir(name)] = true
-		if path.Dir(name) == reviewDir {
-			command := o.withManagers("kubectl create -f "+o.quoted(name+extension), name, file)
-			r.Review = append(r.Review, Review{Kind: shown(file.Kind), Objects: file.Len(), Command: command})
-		} else {
+		create := "kubectl create -f " + o.quoted(name+extension)
+		switch path.Dir(name) {
+		case reviewDir:
+			r.Review = append(r.Review, Review{Kind: shown(file.Kind), Objects: file.Len(), Command: o.withManagers(create, name, file)})
+		case rolloutsDir:
+			r.Rollouts = append(r.Rollouts, o.withManagers(create, name, file))
+		default:
 			created = append(created, file)
 		}
 	}
 
 	if dirs[manifest.DefinitionsDir] {
 		o.run(createDefinitions, "kubectl create -f "+o.quoted(manifest.DefinitionsDir))
-		o.run(createDefinitions, "kubectl wait --for condition=Established -f "+o.quoted(manifest.DefinitionsDir))
+		// A new definition has "conditions: null", for which a wait for a condition fails at once. See pkg/cmd/wait/condition.go of kubectl.
+		for _, state := range []string{"'jsonpath={.status.conditions[0].type}'", "condition=Established"} {
+			o.run(createDefinitions, "kubectl wait --for "+state+" --timeout 5m -f "+o.quoted(manifest.DefinitionsDir))
+		}
 	}
 	if dirs[accountDir] {
 		o.run(applyAccount, "kubectl apply --server-side --force-conflicts -f "+o.quoted(accountDir))
@@ -208,14 +219,8 @@ func (o *output) write(out *directory, r *Result) error {
 		o.run(createObjects, "kubectl create -f "+words.Quote(o.dir))
 	}
 	if dirs[oldPodsDir] {
-		wait := "kubectl wait --for condition=Ready --timeout 10m -f " + o.quoted(oldPodsDir)
-		if o.minReadySeconds > 0 {
-			wait += fmt.Sprintf(" && sleep %d", o.minReadySeconds+1) // Kubernetes stores the time of readiness in whole seconds
-		}
-		o.run(createRollouts, "kubectl create -f "+o.quoted(oldPodsDir), wait)
-	}
-	if dirs[rolloutsDir] {
-		o.run(createRollouts, "kubectl create -f "+o.quoted(rolloutsDir))
+		o.run(createObjects, "kubectl create -f "+o.quoted(oldPodsDir))
+		r.Rollouts = slices.Insert(r.Rollouts, 0, o.awaitOldPods())
 	}
 	if script := manifest.ManagersScript(created...); script != nil {
 		o.singles[managersFile] = script

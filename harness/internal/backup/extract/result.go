@@ -19,6 +19,7 @@ type Result struct {
 	Choices   []Choice  `json:"choices,omitempty"`
 	Written   string    `json:"written,omitempty"` // the directory
 	Commands  []string  `json:"commands,omitempty"`
+	Rollouts  []string  `json:"rollouts,omitempty"` // the last commands, after the review and the choices
 	Warnings  []string  `json:"warnings,omitempty"`
 }
 
@@ -171,6 +172,7 @@ func (r *Result) count(reason Reason) (n int) {
 func (r *Result) dropCommands() {
 	r.Commands = nil
 	r.Choices = nil
+	r.Rollouts = nil
 	for i := range r.Review {
 		r.Review[i].Command = ""
 	}

@@ -28,12 +28,15 @@ func (c *comparison) findRollouts() {
 		if controller == nil || controller.last == nil || controller.leftOut != "" {
 			continue
 		}
+		if c.wentBefore(it, controller) && (c.self.last == nil || c.wentBefore(it, c.self)) {
+			continue // a rollout has replaced it
+		}
 		switch kind := controller.meta.Kind; {
 		case kind == deploymentKind && it.meta.Kind == "ReplicaSet.apps" && c.isNeededReplicaSet(it, controller):
 			it.leftOut = ""
 		case (kind == statefulSetKind || kind == daemonSetKind) && it.meta.Kind == "Pod" && controller.now == nil && isOldPod(it.meta, c.workload(controller)):
 			it.leftOut = ""
-			if isReady(c.object(it.last)) {
+			if replacesStartingPods(c.workload(controller)) && isReady(c.object(it.last)) {
 				it.inRollout = true
 				controller.inRollout = true
 			}
@@ -41,9 +44,14 @@ func (c *comparison) findRollouts() {
 	}
 }
 
-// addToRollouts writes an old Pod, or the workload that must wait for it. A DaemonSet and a parallel StatefulSet replace an old Pod
-// at once unless it is available. See rollingUpdate in pkg/controller/daemon/update.go of Kubernetes, and
-// updateStatefulSetAfterInvariantEstablished in pkg/controller/statefulset.
+// replacesStartingPods reports whether a StatefulSet or a DaemonSet deletes an old Pod at once unless it is available. See rollingUpdate
+// in pkg/controller/daemon of Kubernetes, and updateStatefulSetAfterInvariantEstablished in pkg/controller/statefulset.
+func replacesStartingPods(workload *manifest.Object) bool {
+	return workload.Text("spec", "updateStrategy", "type") != string(appsv1.OnDeleteDaemonSetStrategyType) &&
+		(workload.Kind() == daemonSetKind || workload.Text("spec", "podManagementPolicy") == string(appsv1.ParallelPodManagement))
+}
+
+// addToRollouts writes an old Pod, or the workload that must wait for it.
 func (c *comparison) addToRollouts(o *manifest.Object) {
 	if o.Kind() == "Pod" {
 		c.output.addTo(path.Join(oldPodsDir, o.FileName()), o, nil)

@@ -19,7 +19,7 @@ func (r Result) Text() string {
 	}
 	paragraphs := []string{
 		r.volumesText(VolumeSeveral, VolumeDeleting), r.volumesText(VolumeReplaced), r.reviewText(), r.volumesText(VolumeGone, VolumeTaken),
-		snapshots, r.entriesText(), r.totalsText() + r.volumesText(VolumeReturns) + r.nextStep(), r.decisionsText(),
+		snapshots, r.entriesText(), r.totalsText() + r.volumesText(VolumeReturns) + r.nextStep(), r.decisionsText(), r.rolloutsText(),
 	}
 	return harness.Printable(strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n"))
 }
@@ -54,7 +54,7 @@ func (r Result) volumesText(states ...VolumeState) string {
 		}
 	}
 	if b.Len() > 0 && states[0] == VolumeReplaced {
-		b.WriteString("The commands delete each such claim and its Pods, and bind the old volume. The other volume is kept. Pause GitOps syncs first.\n")
+		b.WriteString("Each such claim gets its old volume only by its command at the end. The other volume is kept.\n")
 	}
 	return b.String()
 }
@@ -177,6 +177,14 @@ func (r Result) decisionsText() string {
 		paragraphs = append(paragraphs, fmt.Sprintf("%s:\n\n  %s\n", c.Purpose, c.Command))
 	}
 	return strings.Join(paragraphs, "\n")
+}
+
+func (r Result) rolloutsText() string {
+	if len(r.Rollouts) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Last, create the workloads with an unfinished rollout. They replace each Pod of the earlier version that is not ready by then:\n\n  %s\n",
+		strings.Join(r.Rollouts, "\n  "))
 }
 
 func (s Snapshot) String() string {

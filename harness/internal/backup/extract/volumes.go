@@ -40,7 +40,6 @@ type volumes struct {
 	output   *output
 	all      map[string]*volume // by name; nil until it is needed
 	followed map[string]bool    // the names of the volumes that a claim has asked for
-	pods     map[string]bool    // the names of the Pods that the main commands delete
 }
 
 func (v *volumes) read() {
@@ -49,7 +48,6 @@ func (v *volumes) read() {
 	}
 	v.all = map[string]*volume{}
 	v.followed = map[string]bool{}
-	v.pods = map[string]bool{}
 	for key, found := range v.shared {
 		name, ok := strings.CutPrefix(key, volumeFolder)
 		if !ok {
@@ -288,7 +286,8 @@ func awaitReleased(pv *volume) string {
 	return kubectl("wait", "--for", "jsonpath={.status.phase}=Released", "--timeout", "10m", "pv/"+pv.name)
 }
 
-// followReplaced binds the old volume of a claim that was created again. Unless that volume is certain, the operator decides.
+// followReplaced binds the old volume of a claim that was created again. The main commands delete nothing, so the operator decides
+// if the claim has another volume, and also if the old one is not certain.
 func (v *volumes) followReplaced(it *item, was, is *manifest.Object) {
 	c := v.candidatesOf(it, was, is)
 	other := is.Text("spec", "volumeName")
@@ -309,13 +308,10 @@ func (v *volumes) followReplaced(it *item, was, is *manifest.Object) {
 	switch {
 	case hasOwn:
 		v.offerRebind(it, is, c.rivals)
-	case c.needsChoice():
+	case c.needsChoice() || mustReplace(is, c.own):
 		v.offerRebind(it, is, c.offered())
 	default:
 		v.rebind(it, is, c.own)
-		if mustReplace(is, c.own) {
-			v.recreatePodsOf(is)
-		}
 	}
 }
 
@@ -349,7 +345,7 @@ func (v *volumes) offerRebind(it *item, is *manifest.Object, offered []*volume) 
 		purpose := fmt.Sprintf("To give %s %s", it.name(), volumeText(pv.name))
 		if mustReplace(is, pv) {
 			deletes = true
-			purpose += fmt.Sprintf(", pause GitOps syncs first. This deletes %s, and keeps %s", strings.Join(deleted, ", "), volumeText(is.Text("spec", "volumeName")))
+			purpose += fmt.Sprintf(", pause GitOps syncs first. This deletes %s and any newer Pod that mounts it and has an owner. It keeps %s", strings.Join(deleted, ", "), volumeText(is.Text("spec", "volumeName")))
 		}
 		v.Choices = append(v.Choices, Choice{purpose, v.output.aside(func() { v.rebind(it, is, pv) })})
 	}
@@ -383,9 +379,7 @@ func (v *volumes) rebind(it *item, is *manifest.Object, pv *volume) {
 		if successor := v.all[other]; successor != nil && !successor.isGone && successor.claimUID == string(is.GetUID()) {
 			v.output.run(awaitRelease, awaitReleased(successor))
 		}
-		name, file := v.output.addSingle(claimsDir, v.claimFor(it, pv.name))
-		v.output.claims = append(v.output.claims, file)
-		v.output.run(createClaims, "kubectl create -f "+name+" || kubectl get -f "+name)
+		v.output.run(createClaims, v.output.offerUnlessCreated(v.claimFor(it, pv.name)))
 	}
 	if len(steps) > 0 {
 		v.output.run(reserveVolumes, strings.Join(steps, " && "))
@@ -428,21 +422,6 @@ func (v *volumes) podsOf(claim *manifest.Object) (pods []*manifest.Object) {
 	return pods
 }
 
-// recreatePodsOf writes the Pods that the main commands delete with a claim, if no controller creates them again.
-func (v *volumes) recreatePodsOf(claim *manifest.Object) {
-	for _, pod := range v.podsOf(claim) {
-		if v.pods[pod.GetName()] || pod.IsFinished() {
-			continue
-		}
-		v.pods[pod.GetName()] = true
-		if owners := pod.GetOwnerReferences(); len(owners) == 0 {
-			v.output.add(pod, nil)
-		} else if owners[0].Kind == "Job" {
-			v.warn("the commands delete %s, which runs for Job %s. That Job then fails, or runs again on the old data", shown(pod.String()), shown(owners[0].Name))
-		}
-	}
-}
-
 // controlledPods is a template for kubectl. It prints the Pods that have an owner and mount the claim whose name is filled in.
 const controlledPods = `{{range $pod := .items}}{{if .metadata.ownerReferences}}{{range .spec.volumes}}{{with .persistentVolumeClaim}}` +
 	`{{if eq .claimName %q}}{{$pod.metadata.name}} {{end}}{{end}}{{end}}{{end}}{{end}}`
@@ -452,12 +431,10 @@ const controlledPods = `{{range $pod := .items}}{{if .metadata.ownerReferences}}
 func (v *volumes) deletePodsOf(claim *manifest.Object) {
 	var names []string
 	for _, pod := range v.podsOf(claim) {
-		names = append(names, pod.GetName())
+		names = append(names, words.Quote(pod.GetName()))
 	}
-	if len(names) > 0 {
-		v.output.run(deletePods, fmt.Sprintf("if %s | grep -q %s; then %s $(%s); fi",
-			v.output.kubectl("get", "pvc", claim.GetName(), "--ignore-not-found", "-o", "jsonpath={.metadata.uid}/{.metadata.deletionTimestamp}"),
-			words.Quote("^"+string(claim.GetUID())+"/."), v.output.kubectl(append([]string{"delete", "pod", "--ignore-not-found"}, names...)...),
-			v.output.kubectl("get", "pod", "-o", "go-template="+fmt.Sprintf(controlledPods, claim.GetName()))))
-	}
+	names = append(names, "$("+v.output.kubectl("get", "pod", "-o", "go-template="+fmt.Sprintf(controlledPods, claim.GetName()))+")")
+	v.output.run(deletePods, fmt.Sprintf(`if %s | grep -q %s; then (set -- %s; [ $# = 0 ] || %s "$@"); fi`,
+		v.output.kubectl("get", "pvc", claim.GetName(), "--ignore-not-found", "-o", "jsonpath={.metadata.uid}/{.metadata.deletionTimestamp}"),
+		words.Quote("^"+string(claim.GetUID())+"/."), strings.Join(names, " "), v.output.kubectl("delete", "pod", "--ignore-not-found")))
 }

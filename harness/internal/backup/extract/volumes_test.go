@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -81,12 +80,11 @@ func TestPodsAreDeletedOnlyWhileTheyHoldTheReplacedClaim(t *testing.T) {
 	o.Against = s.save()
 
 	result := extracted(t, o)
-	wantWarnings(t, result, "Pod/db, which runs for Job")
-	i := slices.IndexFunc(result.Commands, func(command string) bool { return strings.Contains(command, "delete pod") })
+	wantText(t, result.Choices[0].Purpose, "Pod/db (its Job import then fails")
 	for claim, want := range map[string]bool{"data/2027-01-01T00:00:00Z": true, "data/": false, "other/2027-01-01T00:00:00Z": false, "": false} {
-		mock := fmt.Sprintf(`kubectl() { case $3 in get) echo %s;; delete) echo deleted;; esac; }; `, claim)
-		out, err := exec.CommandContext(t.Context(), "sh", "-c", mock+result.Commands[i]).Output()
-		if must(t, err); (len(out) > 0) != want {
+		mock := fmt.Sprintf(`kubectl() { case "$3 $4" in "get pvc") echo %s;; "get pod") echo newer;; "delete pod") echo "$6 $7";; esac; }; `, claim)
+		out, err := exec.CommandContext(t.Context(), "sh", "-c", mock+result.Choices[0].Command).Output()
+		if must(t, err); (string(out) == "db newer\n") != want || (!want && len(out) > 0) {
 			t.Errorf("with the claim %q: got %q, want a deletion: %t", claim, out, want)
 		}
 	}
@@ -186,7 +184,7 @@ func TestAnOptionalCommandSaysWhatItDeletes(t *testing.T) {
 
 	result := extracted(t, o)
 	wantText(t, result.Choices[0].Purpose, "pause GitOps", "deletes the claim, Pod/db", "keeps the volume new")
-	wantText(t, written(t, result, "12-pod.yaml"), "name: db") // the main commands delete it with the claim logs
+	wantNoText(t, fmt.Sprint(result.Commands), "delete")
 }
 
 func TestWhatStaysAsItWasCreatedAgainIsNamed(t *testing.T) {
@@ -254,8 +252,8 @@ func TestAClaimIsDeletedOnlyAfterItsVolumeIsRetained(t *testing.T) {
 	s.volume("new", "Delete", "Available", "data", "") // it may be bound before the commands run
 	o.Against = s.save()
 
-	commands := extracted(t, o).Commands
-	deletion := commands[slices.IndexFunc(commands, func(command string) bool { return strings.Contains(command, "delete pvc") })]
+	deletion := extracted(t, o).Choices[0].Command
+	wantText(t, deletion, "delete pvc")
 	before, _, _ := strings.Cut(deletion, "delete pvc")
 	wantText(t, before, "patch pv new", retain)
 }
