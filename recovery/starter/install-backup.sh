@@ -34,9 +34,12 @@ main() {
     echo "The backup job is installed on ${hosts[*]}. Keep a copy of the private key, and of any earlier one: no backup opens without its key."
 }
 
+# cluster_of_plan prints the cluster's directory, or nothing if there is no plan above this script.
 cluster_of_plan() (
-    cd "${backup_settings%/*}/.." && directory=$(sed -n 's/^cluster: *//p' firedrill.yaml | sed 's/ *#.*//' | tr -d "\"'\r") &&
-        [[ $directory ]] && cd "$directory" && pwd
+    cd "${backup_settings%/*}/.." || return
+    directory=$(sed -n 's/^cluster: *//p' firedrill.yaml | sed 's/ *#.*//' | tr -d "\"'\r") || return
+    [[ $directory ]] || return
+    cd "$directory" && pwd
 ) 2>/dev/null
 
 # warn_of_key_change precedes the installation, after which no host knows the old keys.

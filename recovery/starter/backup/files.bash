@@ -66,10 +66,11 @@ require_all_files() {
 
 # list_files prints paths, of which some may not exist.
 list_files() {
-    local file units
+    local file units unit_files
     read -ra units <<<"$(systemctl show --property OnFailure,OnSuccess etcd-backup.service ${unit:+"$unit"} | cut -sd = -f 2 | tr '\n' ' ')"
-    mapfile -t units < <(list_unit_files /etc/systemd/system/etcd-backup.{service,timer} "${units[@]/#//etc/systemd/system/}")
-    printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}" "${units[@]}"
+    units+=(etcd-backup.service etcd-backup.timer)
+    mapfile -t unit_files < <(list_unit_files "${units[@]/#//etc/systemd/system/}")
+    printf '%s\n' "${required_files[@]}" "${client_files[@]}" "${settings_files[@]}" "${unit_files[@]}"
     printf '%s\n' /opt/etcd-backup/{backup.sh,facts.bash} /etc/etcd-backup.{conf,env}
     for file in "${required_files[@]}"; do
         if [[ -d $file ]]; then
@@ -78,7 +79,7 @@ list_files() {
             list_small_files "${file%/*}" -maxdepth 1
         fi
     done
-    list_named_files "${settings_files[@]}" "${units[@]}"
+    list_named_files "${settings_files[@]}" "${unit_files[@]}"
 
     [[ $is_control_plane ]] || return 0
     list_small_files /etc/kubernetes ! -path '/etc/kubernetes/tmp/*'

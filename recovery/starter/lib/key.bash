@@ -4,7 +4,10 @@ age_identity=~/etcd-backup.key # or the chosen ones, for messages
 chosen_keys=() key_options=() piped_keys='' has_found_keys=''
 
 # choose_key FILE. A shell does not expand ~ in --age-identity=~/FILE.
-choose_key() { chosen_keys+=("${1/#\~\//$HOME/}") && age_identity=${chosen_keys[*]}; }
+choose_key() {
+    chosen_keys+=("${1/#\~\//$HOME/}")
+    age_identity=${chosen_keys[*]}
+}
 
 # find_key fails if one is missing, and leaves its name in age_identity. A pipe, as from a password manager, can be read only once.
 find_key() {

@@ -44,7 +44,24 @@ source "$library/quota.bash"
 
 # host_library prints the code that a host receives with each step. Nothing is installed there.
 host_library() {
-    cat "$library"/{common,database}.bash
-    cat "$library"/host/{record,inspect,probe,settings,certificates,tools,service,kubelet,apiserver,docker}.bash
-    cat "$library"/host/{data,empty,fit,archive,backupjob,members,maintenance,main}.bash
+    cat "$library/common.bash"
+    cat "$library/database.bash"
+    cat "$library/host/record.bash"
+    cat "$library/host/inspect.bash"
+    cat "$library/host/probe.bash"
+    cat "$library/host/settings.bash"
+    cat "$library/host/certificates.bash"
+    cat "$library/host/tools.bash"
+    cat "$library/host/service.bash"
+    cat "$library/host/kubelet.bash"
+    cat "$library/host/apiserver.bash"
+    cat "$library/host/docker.bash"
+    cat "$library/host/data.bash"
+    cat "$library/host/empty.bash"
+    cat "$library/host/fit.bash"
+    cat "$library/host/archive.bash"
+    cat "$library/host/backupjob.bash"
+    cat "$library/host/members.bash"
+    cat "$library/host/maintenance.bash"
+    cat "$library/host/main.bash"
 }

@@ -108,7 +108,7 @@ func (s sources) inline(name, settings string) (string, error) {
 	}
 
 	var text strings.Builder
-	for _, line := range withOneFileEach(source) {
+	for line := range strings.Lines(source) {
 		if isPlainLine(line) {
 			text.WriteString(line)
 			continue
@@ -136,20 +136,4 @@ func (s sources) inline(name, settings string) (string, error) {
 		text.WriteString(included + "\n")
 	}
 	return text.String(), nil
-}
-
-// withOneFileEach returns the lines of a file. A line that prints several files of the library becomes one line for each.
-func withOneFileEach(source string) (lines []string) {
-	for line := range strings.Lines(source) {
-		indent, files, isList := strings.Cut(line, `cat "$library"/`)
-		if !isList {
-			lines = append(lines, line)
-			continue
-		}
-		dir, names, _ := strings.Cut(strings.TrimSuffix(files, "}.bash\n"), "{")
-		for name := range strings.SplitSeq(names, ",") {
-			lines = append(lines, indent+`cat "$library/`+dir+name+".bash\"\n")
-		}
-	}
-	return lines
 }

@@ -63,7 +63,10 @@ test_backup_job() {
     rm "$test_unit"
     systemctl daemon-reload
 
-    ((status != 0)) || { cat "$new_job/beginning" && return; }
+    if ((status == 0)); then
+        cat "$new_job/beginning"
+        return
+    fi
     if [[ -s $new_job/log ]]; then cat "$new_job/log"; else cat "$new_job/errors"; fi >&2
     return 1
 }
