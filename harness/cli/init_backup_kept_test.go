@@ -74,7 +74,7 @@ func TestRealHostsRecoverFromTheStarterBackup(t *testing.T) {
 	upload.Stdin = strings.NewReader(outputOf(t, exec.Command("tar", "-c", "cluster", "released")))
 	outputOf(t, upload)
 
-	for _, name := range []string{"install", "job", "check", "undo", "released", "restore", "practice"} {
+	for _, name := range []string{"install", "job", "check", "readback", "undo", "released", "restore", "practice"} {
 		t.Run(name, func(t *testing.T) { outputOf(t, kept.asOperator("timeout 10m bash backup/"+name+".sh")) })
 	}
 

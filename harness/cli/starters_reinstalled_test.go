@@ -24,7 +24,7 @@ func TestRealHostsGetTheirFilesFromTheirArchives(t *testing.T) {
 	kept := keepDrill(t, emptyReplacementDrill(t, "testdata/starters/cluster", "--keep"))
 	wantOutput(t, `\bPASSED\b`, []string{"check", "firedrill-runs/latest"})
 
-	for _, name := range []string{"one-machine", "two-machines", "all-machines", "misfits"} {
+	for _, name := range []string{"one-machine", "two-machines", "all-machines", "misfits", "changed-key"} {
 		t.Run(name, func(t *testing.T) {
 			if output, err := kept.asOperator("timeout 10m bash reinstalled/" + name + ".sh").CombinedOutput(); err != nil {
 				t.Errorf("the case ended with %v, want success:\n%s", err, output)

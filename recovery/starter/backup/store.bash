@@ -74,10 +74,16 @@ publish() {
 # try_destination FILE does all that a backup does there, with an archive under a hidden name. The file gets its beginning.
 try_destination() {
     test_archive=$(hidden_name test)
+    [[ $(list_destination) != *"$test_archive"* ]] || try_overwriting # an earlier test could not delete it
     publish "$test_archive"
     print_stored "$test_archive" | { head -c 1M >"$1" && cat >/dev/null; } || die "cannot read from $destination: check your access"
-    store "$test_archive" echo || die "the job must overwrite its hidden files in $destination: lock only the names that begin with etcd-"
+    try_overwriting
     read_history "$test_archive"
     remove_stored "$test_archive" || [[ $keep == all ]] || die "cannot delete from $destination: allow that, or set keep=all"
     test_archive=''
+}
+
+try_overwriting() {
+    store "$test_archive" echo ||
+        die "the job must overwrite its hidden files in $destination: allow that, and lock only the names that begin with etcd-"
 }

@@ -2,6 +2,7 @@
 
 chosen_archive=''        # the value of --archive
 declare -A archive_of=() # the archive whose files were fetched, by host
+how_to_extract='age --decrypt --identity KEY ARCHIVE | tar -xO files.tar.gz | tar -xz'
 
 # set_up_empty_hosts [SNAPSHOT] reads and checks the files of all such hosts before it changes one.
 set_up_empty_hosts() {
@@ -41,7 +42,7 @@ show_changed_files() {
     done
     list_changed_files "${compared[*]}" 'Contents differ|Size differs|Symlink differs|File type differs|Warning: Cannot stat' || return 0
     echo "The restore does not change these files. The data may need an old one, such as Kubernetes' encryption key. To extract them, run:"
-    echo "  age --decrypt --identity KEY ARCHIVE | tar -xO files.tar.gz | tar -xz"
+    echo "  $how_to_extract"
 }
 
 # list_changed_files HOSTS PATTERN prints the files that tar reports with one of these messages, and fails if there is none.
@@ -178,23 +179,28 @@ choose_scheduled_hosts() {
         say "The backup job will be scheduled on ${scheduled[*]}, with the destination and the credentials in the archives. To prevent that, pass --no-backup-job."
 }
 
-# fetch_host_files HOST [SECONDS] reads only the beginning of the host's archive. age authenticates each 64 KiB before it prints them,
-# so the errors about the missing rest do not matter if the files are complete.
+# fetch_host_files HOST [SECONDS] writes $scratch/HOST.files.tar.gz.
 fetch_host_files() {
-    local archive files=$scratch/$1.files.tar.gz
+    local archive
     find_archive_of "$1" || refuse_without_archive "$1"
     echo "$1 gets its settings and certificates from $archive."
-    command -v age >/dev/null || die "$archive is encrypted with age, which this machine lacks"
-    find_key || die "$archive is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
-    timeout=${2:-$timeout} fetch_beginning "$archive" $((16 << 20))
-    run_age "$scratch/beginning" "$scratch/beginning.tar" 2>"$scratch/age.errors" || true
-    tar -xOf - files.tar.gz <"$scratch/beginning.tar" >"$files" 2>/dev/null || true
-    if [[ ! -s $files ]] || ! gzip -t "$files" 2>/dev/null; then
-        head -n 1 "$scratch/age.errors" >&2
-        die "$archive is damaged or unreadable, or needs a different key. Move it away, or name an earlier one. Nothing was changed."
-    fi
+    timeout=${2:-$timeout} fetch_archived_files "$archive" "$scratch/$1.files.tar.gz"
     archive_of[$1]=$archive
     echo "$archive" >"$scratch/$1.archive" # it may run in a subshell
+}
+
+# fetch_archived_files ARCHIVE FILE reads only the beginning of the archive. age authenticates each 64 KiB before it prints them,
+# so the errors about the missing rest do not matter if the files are complete.
+fetch_archived_files() {
+    command -v age >/dev/null || die "$1 is encrypted with age, which this machine lacks"
+    find_key || die "$1 is encrypted, but $age_identity is missing: pass the file with the private key as --age-identity"
+    fetch_beginning "$1" $((16 << 20))
+    run_age "$scratch/beginning" "$scratch/beginning.tar" 2>"$scratch/age.errors" || true
+    tar -xOf - files.tar.gz <"$scratch/beginning.tar" >"$2" 2>/dev/null || true
+    if [[ ! -s $2 ]] || ! gzip -t "$2" 2>/dev/null; then
+        head -n 1 "$scratch/age.errors" >&2
+        die "$1 is damaged or unreadable, or needs a different key. Move it away, or name an earlier one. Nothing was changed."
+    fi
 }
 
 refuse_without_archive() {
@@ -208,6 +214,7 @@ refuse_without_archive() {
 }
 
 # require_fitting_files checks the files on their machines. Then each host verifies the peer certificates of the others.
+# Last, the files are compared with those that belong to the data.
 require_fitting_files() {
     local host text members=() certificates=() doubts=''
     step "${empty[*]}" check_host_files
@@ -221,12 +228,13 @@ require_fitting_files() {
     if list_problems "${empty[@]}"; then
         die "the archives do not fit the machines, so nothing was installed. Correct the machines, or name a different archive."
     fi
+    compare_shared_files
     for host in "${usable[@]}"; do
         ! is_among "$host" "${empty[@]}" || doubts+=${seen[$host,address_doubt]:-}
         doubts+=${seen[$host,doubts]:-}
         while read -r text; do [[ -z $text ]] || warn "$host: $text"; done <<<"${seen[$host,doubts]:-}"
     done
-    [[ -z $doubts ]] || confirm "etcd may not work with these files, and nothing is installed yet. Install them on ${empty[*]}?" anyway
+    [[ -z $doubts ]] || confirm "etcd or its clients may not work with these files, and nothing is installed yet. Install them on ${empty[*]}?" anyway
 }
 
 # send_files HOSTS NAME copies $scratch/HOST.NAME into a private directory on each host.

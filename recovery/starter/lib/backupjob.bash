@@ -6,6 +6,7 @@ check_backup_job() {
     ((${#usable[@]} == 0)) || check_last_backups
     check_private_key
     check_newest_archive
+    has_archives_to_read=yes
     echo
 }
 
@@ -56,8 +57,11 @@ describe_job_fault() {
 # check_private_key opens a text that is encrypted like each host's backups. Unless you name the key, it never prompts.
 check_private_key() {
     local host opened=() closed=()
-    if ! command -v age >/dev/null || { ((${#chosen_keys[@]} == 0)) && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; }; then
-        echo "The private key was not tried, and no archive was opened. That needs age, and $age_identity without a passphrase, or --age-identity."
+    if ! command -v age >/dev/null; then
+        echo "The private key was not tried, because age is missing."
+        return
+    elif ((${#chosen_keys[@]} == 0)) && ! grep -qs ^AGE-SECRET-KEY- "$age_identity"; then
+        echo "The private key was not tried, because $age_identity is missing or protected."
         return
     elif ! find_key; then
         problems+=("the private key $age_identity is missing")
@@ -77,9 +81,9 @@ opens_backups_of() {
     age --recipients-file "$scratch/recipients" <<<test >"$scratch/test.age" && run_age "$scratch/test.age" /dev/null 2>/dev/null
 }
 
-# check_newest_archive reads all of it, as a restore would. It prefers the hosts' cluster to a copy that writes to the same place.
+# check_newest_archive looks only at the names. It prefers the hosts' cluster to a copy that writes to the same place.
 check_newest_archive() {
-    local own archive counts_keys key_prefix=no-key-is-counted
+    local own archive
     own=$(cluster_id_of "${serving[0]:-$newest}")
     index_archives "${destinations[@]}"
     archive=$(path_of "${last_archive[${own:-$newest_cluster}]:-$newest_archive}" "${destinations[@]}")
@@ -89,14 +93,7 @@ check_newest_archive() {
     elif [[ $own && $newest_cluster != none && -z ${last_archive[$own]:-} ]]; then
         problems+=("no archive has this cluster's ID, so the newest may have other data: run 'systemctl start etcd-backup' on each host")
     fi
-    if [[ -z $has_found_keys ]] || ((${#serving[@]} < ${#hosts[@]})); then # in an outage, the advice must not wait for a download
-        echo "The newest archive is $archive. It was not opened."
-        return
-    fi
-    echo "Opening the newest archive, $archive."
-    counts_keys=$(command -v perl) || true
-    try_backup "$archive"
-    if [[ $backup_error ]]; then problems+=("the newest archive cannot be restored: $backup_error"); else echo "Its snapshot is complete."; fi
+    echo "The newest archive is $archive."
 }
 
 # take_backup ends a recovery. Until then, the newest backup may have the data that was given up.

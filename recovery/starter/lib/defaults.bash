@@ -12,6 +12,7 @@ backups_in_s3=''  # yes: --check requires the program aws
 backups_use_age='' # yes: they come from backup.sh, so --check requires age, and looks at that job
 s3_endpoint=''
 max_backup_hours=25 # --check fails if the last backup of every host is older
+warn_of_unread_archives=yes # no: --check does not warn if it cannot read the archives, as on a machine without the private key
 
 # Patroni. The arrays have an entry for each node. patroni_list is the command "patronictl list", as the unit's user.
 patroni_nodes=()   # their keys, such as /service/orders/members/pg-1

@@ -9,13 +9,18 @@ check() {
     inspect
     show_hosts
     show_evidence
+    advice=$(advise)
+    [[ -z $advice ]] || echo "PROBLEM: $advice" >&2 # in an outage, the other checks may have to wait for the storage
+
     check_space "$largest_bytes" "${usable[@]}"
     check_requirements
     [[ -z $restores_data ]] || find_undeclared_patroni "$newest"
     [[ -z $restores_data ]] || with_patroni check_patroni
     check_members "${usable[@]}"
-    advice=$(advise)
-    [[ -z $advice ]] || problems+=("$advice")
+    require_no_problems "${hosts[@]}"
+    [[ -z $advice ]] || die "the checks have failed, and nothing was changed"
+
+    read_newest_archives
     require_no_problems "${hosts[@]}"
 
     echo "One cluster serves, without an alarm and within its quota, and the hosts are ready for ${0##*/}. No write was tried."

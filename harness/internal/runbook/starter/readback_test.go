@@ -64,12 +64,17 @@ func TestTheArchiveHasTheFilesThatTheUnitsName(t *testing.T) {
 func TestTheInstallersTestFindsABucketThatForbidsOverwriting(t *testing.T) {
 	const prepare = `destination=s3://b/etcd keep=all; print_archive() { echo archive; }
 		run_s3() {
+			[[ $1 != ls ]] || ls -A store | sed 's/^/day time 1 /'
 			[[ $1 == cp ]] || return 0
 			if [[ $4 == - ]]; then cat "store/${3##*/}"; else [[ -z $locked || ! -e store/${4##*/} ]] && cp "$3" "store/${4##*/}"; fi
 		}`
 	expectJobCalls(t, prepare, map[string]string{
 		"try_destination beginning; echo accepted":             "accepted\n$",
 		"locked=yes; try_destination beginning; echo accepted": "must overwrite.*exit status 1$",
+
+		// An earlier test has left its file.
+		"try_destination beginning; try_destination beginning; echo accepted":              "accepted\n$",
+		"locked=yes; (try_destination beginning) &>/dev/null || try_destination beginning": "^error: the job must overwrite.*exit status 1$",
 	})
 }
 
@@ -121,26 +126,76 @@ const withKeys = `
 	}
 	`
 
-func TestCheckOpensTheNewestStoredArchive(t *testing.T) {
-	t.Parallel()
-	prepare := withKeys + "from=" + backupsOfADeletion(t) + `
-		prepare_jobs; try_step() { :; }; backup_setting() { :; }; backups_use_age=yes day=1; choose_key new.key
+// withStoredArchives has a healthy cluster, and an archive of each member. inBucket COMMAND moves the destination into S3, where
+// that command is the download. nightly prints what cron would mail.
+func withStoredArchives(t *testing.T) string {
+	t.Helper()
+	return withKeys + "from=" + backupsOfADeletion(t) + `
+		for f in try_step backup_setting inspect show_hosts check_members find_undeclared_patroni; do eval "$f() { :; }"; done
+		prepare_jobs; backups_use_age=yes checks_only=yes day=1; choose_key new.key
 		for m in m1 m2 m3; do
 			archive $((day++)) $m n a.db
 			has $m serving revision=9 cluster=a1 "destination=$PWD/store" "last_saved=$made" "last_backup=as $made" \
 				backup_{job=succeeded,minutes=1,timer=active} public_keys=age1n
-		done`
-	const check = "; check_backup_job; require_no_problems; echo ready"
-	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
-		":" + check:                                   "Opening the newest archive, \\S+-m3.tar.age.*ready\n$",
-		"rm store/*" + check:                          "^The private key.*PROBLEM: m1: its last archive is gone.*has no archive.*exit status 1$",
-		"rm store/*m3*" + check:                       "WARNING: m3: its last archive is gone.*-m2.tar.age.*ready\n$",
-		"truncate -s 20000 store/$made" + check:       "PROBLEM: the newest archive cannot be restored.*exit status 1$",
-		"archive 3 m3 o a.db" + check:                 "PROBLEM: the newest archive .* wrong key.*exit status 1$",
-		"chosen_keys=() age_identity=absent" + check:  "no archive was opened. That needs age, and absent.*ready\n$",
-		"has m1 serving cluster=b1" + check:           "PROBLEM: no archive has this cluster's ID.*exit status 1$",
-		"has m2 stopped; archive 3 m3 o a.db" + check: "It was not opened.*ready\n$",
+		done
+		inBucket() {
+			download=$1; for m in m1 m2 m3; do seen[$m,destination]=s3://b; done
+			aws() { if [[ $2 == ls ]]; then ls store | sed 's/^/day time 1 /'; else eval "$download"; fi; }
+		}
+		nightly() { check >/dev/null; }`
+}
+
+func TestCheckReadsEachMembersNewestArchive(t *testing.T) {
+	t.Parallel()
+	expectCalls(t, generate(t, "systemd", "data-lost"), withStoredArchives(t), map[string]string{
+		"check":   `Reading \S+-m1.tar.age.*Reading \S+-m2.tar.age.*Reading \S+-m3.tar.age.*One cluster serves`,
+		"nightly": "^$",
+
+		"truncate -s 20000 store/$made; nightly":                                 "^PROBLEM: m3: .* cannot be restored.*exit status 1$",
+		"truncate -s 20000 store/*m1*; nightly":                                  "^PROBLEM: m1: .* cannot be restored[^\n]*\nerror.*exit status 1$",
+		"truncate -s 0 store/*; nightly":                                         "^PROBLEM: m1: .*PROBLEM: m2: .*PROBLEM: m3: .*exit status 1$",
+		"archive 2 m2 o a.db; nightly":                                           "^PROBLEM: m2: .* wrong key.*exit status 1$",
+		"archive 0 m2 o a.db; nightly":                                           "^$",
+		"touch store/etcd-20300109T000000Z-00000000000000b1-m2.tar.age; nightly": "^$", // of a copy
+
+		`inBucket 'cp "store/${4##*/}" "$5"'; nightly`:             "^$",
+		`inBucket 'head -c 20000 "store/${4##*/}" >"$5"'; nightly`: `PROBLEM: m1: .*cannot decrypt s3://b/\S+-m1.tar.age.*exit status 1$`,
+
+		"rm store/*; nightly":                "^PROBLEM: m1: its last archive is gone.*has no archive.*exit status 1$",
+		"rm store/*m3*; check":               "WARNING: m3: its last archive is gone.*-m2.tar.age.*One cluster serves",
+		"has m1 serving cluster=b1; nightly": "PROBLEM: no archive has this cluster's ID.*exit status 1$",
 	})
+}
+
+func TestCheckAdvisesFirstAndThenDownloadsNothing(t *testing.T) {
+	t.Parallel()
+	const prepare = `; inBucket 'touch downloaded'; trap '[[ ! -e downloaded ]] || echo AFTER A DOWNLOAD' EXIT
+		show_evidence() { :; }; describe_quota() { echo full; }`
+	const failed = "error: the checks have failed[^\n]*\nexit status 1$"
+	expectCalls(t, generate(t, "systemd", "data-lost"), withStoredArchives(t)+prepare, map[string]string{
+		"has m1 serving revision=9 cluster=a1 alarms=NOSPACE; check": "^PROBLEM: [^\n]*run: free-quota.sh\n.*" + failed,
+		"has m1 serving revision=9 cluster=a1 alarms=CORRUPT; check": "^PROBLEM: [^\n]*run: replace-member.sh --compare\n.*" + failed,
+		"has m2 stopped; check":                   "^PROBLEM: [^\n]*run: replace-member.sh m2\n.*The newest archive is s3.*" + failed,
+		"add_problem m3 a.crt has expired; check": "PROBLEM: m3: a.crt has expired\n" + failed,
+	})
+}
+
+func TestCheckWarnsIfItCannotReadAnArchive(t *testing.T) {
+	t.Parallel()
+	cases := map[string]string{}
+	for obstacle, warning := range map[string]string{
+		"chosen_keys=() age_identity=absent":  "No archive was read, because absent is missing",
+		"chosen_keys=() age_identity=new.key": "No archive was read, because new.key is .*protected",
+		"check_backup_tools() { :; }; unset -f age; mkdir bin; ln -s /usr/bin/* bin; rm -f bin/age; PATH=$PWD/bin": "No archive was read, because .* lacks age",
+		"inBucket 'echo AccessDenied >&2; false'":         "m3 was not read.*AccessDenied",
+		"inBucket 'exec sleep 900'; hosts=(m3) timeout=2": "m3 was not read.*timed out",
+		"rm store/$made; mkdir store/$made":               "m3 was not read",
+	} {
+		cases[obstacle+"; nightly"] = "^WARNING: .*" + warning + ".*warn_of_unread_archives=no[^\n]*\n$"
+		cases[obstacle+"; warn_of_unread_archives=no; nightly"] = "^$"
+	}
+	cases["warn_of_unread_archives=no; truncate -s 20000 store/$made; nightly"] = "^PROBLEM: m3: .*exit status 1$"
+	expectCalls(t, generate(t, "systemd", "data-lost"), withStoredArchives(t), cases)
 }
 
 func TestTheListUsesEveryKey(t *testing.T) {
