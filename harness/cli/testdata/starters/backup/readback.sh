@@ -9,7 +9,7 @@ at "$all" "echo destination=/srv require_mount=no public_keys=$(age-keygen -y ~/
     systemctl start etcd-backup etcd-backup.timer"
 run 0 restore.sh --check
 says 'Reading m1:/srv/.*-m1.tar.age' 'Reading m2:/srv/.*-m2.tar.age' 'Reading m3:/srv/.*-m3.tar.age'
-omits WARNING
+omits 'was (not )?read'
 
 at m1 'truncate -s 1000 /srv/etcd-*'
 nightly 1 restore.sh

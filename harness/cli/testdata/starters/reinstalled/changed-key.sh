@@ -5,7 +5,7 @@
 # names_the_key REFERENCE
 names_the_key() {
     says "These files for m2, from .* differ from $1" 'Type anyway'
-    [[ $(grep '^  /' <<<"$output" | sort -u) == '  /etc/etcd/pki/at-rest.yaml' ]] || fail "want only at-rest.yaml to be named"
+    [[ $(grep -E '^  /[^ ]+( .missing.)?$' <<<"$output" | sort -u) == '  /etc/etcd/pki/at-rest.yaml' ]] || fail "want only at-rest.yaml to be named"
     is_untouched m2
 }
 

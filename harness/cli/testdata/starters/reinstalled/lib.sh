@@ -8,7 +8,7 @@ backup() {
     began=$(date +%s)
     until (($(date +%s) > began)); do sleep 0.1; done
     at "$1" 'systemctl start etcd-backup'
-    at "${1/m1/}" 'tar -cC /srv .; rm /srv/etcd-*' | ssh root@m1 'tar -xiC /srv'
+    [[ $1 == m1 ]] || at "${1/m1/}" 'tar -cC /srv .; rm /srv/etcd-*' | ssh root@m1 'tar -xiC /srv'
 }
 
 # newest HOST prints the path of its last archive on m1.
