@@ -14,7 +14,7 @@ options=(--age-identity)
 backup_settings=$(dirname "$(readlink -f "$0")")/backup.conf
 
 main() {
-    local host
+    local host at
     (($#)) || set -- "$(cluster_of_plan)"
     [[ $1 ]] || usage_error "name the cluster's directory"
     choose_members "${@:2}"
@@ -28,8 +28,10 @@ main() {
 
     unfinished="No host's job or settings were changed."
     for host in "${hosts[@]}"; do test_job_on "$host"; done
-    unfinished="The installation is unfinished."
-    for host in "${hosts[@]}"; do install_job_on "$host"; done
+    for at in "${!hosts[@]}"; do
+        unfinished="The installation is unfinished on ${hosts[*]:at}."
+        install_job_on "${hosts[at]}"
+    done
     unfinished=''
     echo "The backup job is installed on ${hosts[*]}. Keep a copy of the private key, and of any earlier one: no backup opens without its key."
 }

@@ -13,11 +13,12 @@
 #   --without HOSTS     leave out these hosts, separated by commas. Unreachable hosts without Patroni are left out too. All must be fenced.
 #   --staging-dir DIR   copy the snapshot to this directory on each host, instead of etcd's disk
 #   --undo HOST:DIR     go back to the data that a recovery has moved aside, as in db-1:before-20300101T120000Z
+#   --again REVISION    go back a second time to data that is already restored. The script prints the number when it refuses.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR source=lib/load.bash
 source "$(dirname "$(readlink -f "$0")")/lib/load.bash"
 
-options=(--without --staging-dir --undo --archive --age-identity --no-backup-job)
+options=(--without --staging-dir --undo --again --archive --age-identity --no-backup-job)
 restarts_etcd=yes
 restores_data=yes
 
@@ -25,6 +26,7 @@ main() {
     (($# == 1)) || usage_error "name one survivor"
     choose_survivor "$1"
     choose_hosts
+    refuse_repetition
     set_up_empty_hosts
     finish_earlier_run "Finish the interrupted rebuild from $1?"
 

@@ -101,10 +101,12 @@ check_newest_archive() {
 
 # take_backup ends a recovery. Until then, the newest backup may have the data that was given up.
 take_backup() {
-    local host
+    local host plain_ending=$finished
     [[ $backups_use_age$has_host_files$chosen_archive && -z $omits_backup_job ]] || return 0
-    echo "The recovery is finished. Taking a backup on ${verified[*]}."
+    finished+=" Only its backup may be missing: on ${verified[*]}, check 'systemctl status etcd-backup'."
+    echo "The recovery is finished. Taking a backup on ${verified[*]}. Ctrl-C only ends the wait for it."
     try_step "${verified[*]}" run_backup_job || show_errors
+    finished=$plain_ending
     for host in "${verified[@]}"; do is_among "$host" "${failed_hosts[@]}" || echo "$host: saved ${seen[$host,saved_as]:-}"; done
     ((${#failed_hosts[@]} == 0)) || warn "The backup has failed on ${failed_hosts[*]}. Fix that, and run there: systemctl start etcd-backup"
 }

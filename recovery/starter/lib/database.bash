@@ -53,6 +53,20 @@ parse_members() {
     done
 }
 
+# read_stored_alarms FILE sets stored_alarms. Each key is an AlarmMember, which ends with the type (api/etcdserverpb/rpc.proto).
+read_stored_alarms() {
+    local database=$1 blocks=() blocks_at=0 octets numbers text entries page_size root page value_at at
+    stored_alarms=''
+    [[ -f $database ]] && find_root_page && find_bucket alarm && list_entries "$page" || return 0
+    for ((at = 0; at < ${#entries[@]}; at += 3)); do
+        read_bytes $((entries[at] + entries[at + 1] - 1)) 1 || return 0
+        case ${octets[0]} in
+            1) stored_alarms+=' NOSPACE' ;;
+            2) stored_alarms+=' CORRUPT' ;;
+        esac
+    done
+}
+
 # snapshot_id FILE. A snapshot ends with its SHA-256 sum.
 snapshot_id() { echo "snapshot-$(tail -c 32 "$1" | cksum | tr ' ' -)"; }
 

@@ -100,7 +100,6 @@ verify_replacement() {
         step "$contact" disarm_alarms
     fi
     verify "$cluster_revision" "${staying[*]}" "${others[@]}"
-    finish
 
     for host in "${targets[@]}"; do
         echo "$host has rejoined. Its old data and settings are in ${seen[$host,data_dir]}/before-*."
@@ -110,4 +109,5 @@ verify_replacement() {
         warn "etcd before 3.5.20 does not store a promotion in its database. Upgrade to the latest 3.5 before you upgrade to 3.6."
     fi
     ((${#others[@]} > 2)) || warn "With fewer than three members, the cluster does not survive the loss of one."
+    finish
 }

@@ -15,7 +15,9 @@ source "$library/defaults.bash"
 source "$(dirname "$library")/facts.bash" # not lib/.., because lib may be a link into the directory of another cluster
 source "$library/common.bash"
 source "$library/database.bash"
+source "$library/users.bash"
 source "$library/run.bash"
+source "$library/stopped.bash"
 source "$library/jobs.bash"
 source "$library/remote.bash"
 source "$library/ownership.bash"
@@ -32,6 +34,8 @@ source "$library/archive.bash"
 source "$library/backupjob.bash"
 source "$library/source.bash"
 source "$library/newer.bash"
+source "$library/authentication.bash"
+source "$library/repetition.bash"
 source "$library/newcluster.bash"
 source "$library/patroni.bash"
 source "$library/resume.bash"
@@ -44,6 +48,9 @@ source "$library/quota.bash"
 
 # host_library prints the code that a host receives with each step. Nothing is installed there.
 host_library() {
+    cat "$library/users.bash"
+    cat "$library/host/authentication.bash"
+    cat "$library/host/stopped.bash"
     cat "$library"/{common,database}.bash
     cat "$library"/host/{record,inspect,probe,settings,certificates,tools,service,kubelet,apiserver,docker}.bash
     cat "$library"/host/{data,empty,fit,archive,backupjob,members,maintenance,main}.bash

@@ -26,6 +26,7 @@ fetch_old_data() {
 undo() {
     choose_hosts
     fetch_old_data "$@"
+    refuse_repetition
     set_up_empty_hosts
     finish_earlier_run "Finish the interrupted restore of $source_name?"
     review_snapshot
@@ -168,7 +169,9 @@ verify_new_cluster() {
     verify "$restored_revision" "${seen[${hosts[0]},member_ids]}" "${hosts[@]}"
     echo "etcd is healthy. Any old data is in ${seen[${hosts[0]},data_dir]}/before-*, and --undo goes back to it."
     show_undo_command
-    ((${#left_out[@]} == 0)) || echo "Keep ${left_out[*]} fenced. After a repair or a replacement, run: replace-member.sh $(with_commas "${left_out[@]}")"
+    if ((${#left_out[@]})); then
+        echo "Keep ${left_out[*]} fenced. After a repair or a replacement, run: replace-member.sh $(with_commas "${left_out[@]}")"
+    fi
     finish
 }
 

@@ -10,6 +10,8 @@ begin_recovery() {
     local host owned=() ended=()
     inspect
     show_hosts
+    if list_unfinished "${usable[@]}"; then has_found_unfinished=yes; fi
+    mention_repetition
     for host in "${inspected[@]}"; do
         [[ ${seen[$host,record_run]:-} ]] || continue
         ! is_among "$host" "${predecessor[@]}" || continue # its name may lead to the new machine
@@ -83,8 +85,8 @@ release_hosts() {
     for host in "${failed_hosts[@]}"; do
         if [[ ${job_status[$host]} != 75 ]]; then
             is_still_owner=yes
-        elif [[ -z $has_yielded ]]; then # a takeover has killed the step that failed
-            unfinished=''
+        elif [[ -z $has_yielded$finished ]]; then # a takeover has killed the step that failed
+            unfinished='' has_yielded=yes
             say "This run has ended, because $(last_error "$host")." >&2
         fi
     done
@@ -113,7 +115,8 @@ how_to_abandon() {
     host=${where[0]}
     [[ -z ${patroni_nodes[*]} || ${seen[$host,record_phase]:-} != starting ]] || return 0 # Patroni would read the old keys
     echo "To give that run up instead, delete the files .recovery and proxy from ${seen[$host,data_dir]} on ${where[*]}." \
-        "Then start $(started_service "$host") there, and etcd's clients.${patroni_nodes[*]:+ For Patroni, first delete /etc/systemd/system/*.d/etcd-recovery.conf.}"
+        "Then start $(started_service "$host") there, and etcd's clients."
+    with_patroni echo "For Patroni, first delete /etc/systemd/system/*.d/etcd-recovery.conf."
 }
 
 # no_disaster TEXT exits with 77, unless that would hide unfinished work.

@@ -36,8 +36,9 @@ review_earlier_run() {
     require_no_problems "${hosts[@]}"
     find_restored_data || die "the earlier run can no longer be finished, because $reason: run this command again"
     review_source "${unswapped[@]}"
+    ((${#unswapped[@]})) || say "This data is already restored, so this run only completes the recovery."
     if [[ $has_new_writes && $rolls_back ]]; then
-        say "The restored cluster has accepted writes, which are KEPT. To discard them too, run this command again when it has finished."
+        say "The restored cluster has accepted writes, which are KEPT. After this run, --again can discard them too."
     elif [[ $has_new_writes ]]; then
         say "The restored cluster has accepted writes, which are KEPT. To restore again instead, stop etcd on every host first."
     fi

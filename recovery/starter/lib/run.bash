@@ -6,8 +6,9 @@ restarts_etcd='' # it stops and starts etcd
 restores_data='' # it starts a new cluster from one database
 
 arguments=() without=() staging_dir='' undoes='' compares='' checks_only='' omits_backup_job=''
-rolls_back='' lists='' key_prefix=''
+rolls_back='' lists='' key_prefix='' repeated_revision=''
 unfinished='' # the state in which an error would leave the cluster
+finished=''   # what every exit says, once the recovery is verified and its records are closed
 declare -A was_said=() was_confirmed=()
 
 # run_script ARGUMENT... calls the script's function main, unless an option asks for something else.
@@ -62,6 +63,11 @@ read_options() {
                 key_prefix=$2
                 shift
                 ;;
+            --again)
+                [[ ${2:-} =~ ^[0-9]+$ ]] || usage_error "--again requires the number that the script prints when it refuses a repetition"
+                repeated_revision=$2
+                shift
+                ;;
             --without)
                 [[ ${2:-} == [!-]* ]] || usage_error "--without requires hosts, separated by commas"
                 IFS=', ' read -ra without <<<"${without[*]} $2"
@@ -82,7 +88,10 @@ read_options() {
                 choose_key "$2"
                 shift
                 ;;
-            -h | --help) usage; exit ;;
+            -h | --help)
+                usage
+                exit
+                ;;
             *) arguments+=("$1") ;;
         esac
         shift
@@ -93,13 +102,15 @@ refuse_conflicting_options() {
     [[ -z $key_prefix || $lists ]] || usage_error "--prefix applies only to --list. A restore or a rollback always replaces ALL keys."
     [[ -z $lists || -z $rolls_back$undoes$checks_only ]] || usage_error "--list cannot be used with --roll-back, --undo or --check"
     [[ -z $rolls_back || -z $undoes ]] || usage_error "--roll-back cannot be used with --undo, which also replaces a cluster that serves"
+    [[ -z $repeated_revision || $rolls_back$undoes ]] || usage_error "--again applies only to --roll-back and --undo"
 }
 
 usage() {
     sed -n '2,/^set /s/^# \{0,1\}//p' "$0"
     echo "  --check             change nothing: check the hosts, show their state, and exit with 1 if there is a problem"
     echo
-    echo "Run it with bash 4.4 or later, on a machine that reaches the hosts by ssh. After an interruption, run the same command again."
+    echo "Run it with bash 4.4 or later, on a machine that reaches the hosts by ssh. After an interruption, run the same command again,"
+    echo "unless the script has said that the recovery is finished."
 }
 
 usage_error() {
@@ -110,13 +121,14 @@ usage_error() {
 at_exit() {
     local status=$?
     set +e
-    trap '' PIPE
+    trap '' PIPE INT HUP # a second Ctrl-C must not hide the state
+    trap : TERM          # not ignored, because the jobs would inherit that
+    [[ -z $finished ]] || echo "$finished" >&2
     stop_jobs
     release_hosts
     [[ -z $unfinished ]] || echo "$unfinished Fix the error, and run this command again." >&2
-    if [[ $unfinished && $clients == stopped ]] && has_hook stop_clients; then
-        echo "The clients may still be stopped." >&2
-    fi
+    [[ -z $unfinished || -z $lacks_login ]] || echo "Set ETCDCTL_USER to a login from the time of the restored data." >&2
+    name_stopped_services >&2
     disconnect
     rm -rf "$scratch" "$sockets"
     if [[ $is_still_owner ]] && mkdir -m 700 "$scratch"; then
@@ -144,4 +156,7 @@ confirm() {
     was_confirmed[$1]=yes
 }
 
-with_commas() { local IFS=, && echo "$*"; }
+with_commas() {
+    local IFS=,
+    echo "$*"
+}

@@ -44,21 +44,33 @@ with_patroni() { if ((${#patroni_nodes[@]})); then "$@"; fi; }
 
 # find_undeclared_patroni [HOST] searches the snapshot, and the data of a host, which may have nodes that were added later.
 find_undeclared_patroni() {
-    local key known keys='' undeclared=()
+    local key keys='' undeclared=()
     [[ -z $snapshot ]] || keys=$(print_patroni_keys "$snapshot")
     if has_data "${1:-}"; then
         step "$1" print_patroni_keys "${seen[$1,data_dir]}/member/snap/db"
         keys+=$'\n'$(<"$scratch/$1.out")
     fi
     while read -r key; do
-        for known in '' "${patroni_nodes[@]}"; do [[ $key != "$known" && $key != "${known%/members/*}/initialize" ]] || continue 2; done
-        for known in "${ignored_patroni[@]}"; do [[ $key/ != "${known%/}"/* ]] || continue 2; done
-        undeclared+=("${key%/initialize}")
+        [[ $key ]] || continue
+        is_known_patroni_key "$key" || undeclared+=("${key%/initialize}")
     done < <(LC_ALL=C sort -u <<<"$keys")
-    ((${#undeclared[@]} == 0)) || problems+=("the data has keys of a Patroni that is not declared, and old keys can make it discard committed rows: ${undeclared[*]}
+    ((${#undeclared[@]})) || return 0
+    problems+=("the data has keys of a Patroni that is not declared, and old keys can make it discard committed rows: ${undeclared[*]}
   Declare each of its hosts in cluster.yaml, as 'NAME: {etcd: false, units: [patroni]}', copy its settings to the cluster's directory, and
   run 'firedrill runbook update'. If it is gone, or you recover it yourself as 'firedrill help patroni' describes, which you must if it
   runs in a container, add this line to the end of your facts: ignored_patroni+=(${undeclared[*]@Q})")
+}
+
+# is_known_patroni_key KEY reports whether the facts declare or ignore its node or its cluster.
+is_known_patroni_key() {
+    local node prefix
+    for node in "${patroni_nodes[@]}"; do
+        if [[ $1 == "$node" || $1 == "${node%/members/*}/initialize" ]]; then return 0; fi
+    done
+    for prefix in "${ignored_patroni[@]}"; do
+        if [[ $1/ == "${prefix%/}"/* ]]; then return 0; fi
+    done
+    return 1
 }
 
 # review_snapshot checks the hosts, and asks all questions of a restore. The snapshot is copied while the operator reads.
@@ -95,6 +107,19 @@ review_source() {
             warn "The data may exceed the quota on $host, and etcd would then refuse writes. Raise quota-backend-bytes there."
         fi
     done
+    warn_of_stored_alarms
+}
+
+# A restore keeps the alarms, although their members are gone.
+warn_of_stored_alarms() {
+    local stored_alarms=${seen[$survivor,stored_alarms]:-}
+    [[ -z $snapshot ]] || read_stored_alarms "$snapshot"
+    if [[ $stored_alarms == *CORRUPT* ]]; then
+        warn "$source_name has the alarm CORRUPT, so it may be damaged, and etcd will refuse writes. Use other data if you can." \
+            "Otherwise run 'etcdctl alarm disarm' when the verification has failed, and then this command again."
+    elif [[ $stored_alarms ]]; then
+        warn "$source_name has the alarm NOSPACE, so etcd will refuse writes. Run free-quota.sh when the verification has failed."
+    fi
 }
 
 # confirm_replaced_data HOST...
@@ -112,6 +137,15 @@ require_usable_source() {
         die "$survivor has no usable data. $(advise_on_state)"
     fi
     confirm_foreign_source
+    review_authentication
+    with_patroni confirm_missing_etcdctl
+}
+
+# The first host changes Patroni's keys, after etcd has started.
+confirm_missing_etcdctl() {
+    [[ ${seen[${hosts[0]},lacks_etcdctl]:-} ]] || return 0
+    warn "${hosts[0]} lacks etcdctl, with which the script recovers Patroni. Answer no, and install it."
+    confirm "Do you want to restore etcd, although Patroni and PostgreSQL will stay stopped?" anyway
 }
 
 # refuse_working_cluster HOST... A cluster that is behind the source has lost data, as when empty hosts have formed it.
@@ -189,7 +223,7 @@ confirm_new_cluster() {
     ((${#unknown_members[@]} == 0)) || warn "Continue only if the members at ${unknown_members[*]} are fenced, so that they cannot return."
     say "Check that these are the right machines, and that etcd has no other members."
     has_hook stop_clients || say "First stop the clients that old data can mislead, such as a kube-apiserver on another host."
-    [[ -z $auth || $survivor ]] || say "etcd's users, roles and passwords go back to those in $source_name, so your login must be valid there."
+    [[ -z $auth || $survivor ]] || say "etcd's users, roles and passwords go back to those in $source_name."
     confirm "$1"
 
     ((${#written[@]} == 0)) || confirm "Stop the cluster that serves on ${written[*]}, and lose its writes?" stop

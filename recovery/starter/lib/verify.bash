@@ -24,7 +24,7 @@ check() {
 
 # check_members HOST... requires that etcd can be observed, and that it has what its next start needs.
 check_members() {
-    local host
+    local host next_quota
     for host; do
         seen["$host,problems"]+=${seen[$host,defects]:-}
         seen["$host,defects"]=''
@@ -35,7 +35,8 @@ check_members() {
         if [[ ${seen[$host,is_blocked]:-} ]]; then
             add_problem "$host" "etcd runs, but ${seen[$host,data_dir]}/proxy would keep it from starting again"
         fi
-        if [[ ${seen[$host,next_quota_bytes]:-} ]] && ! is_full "$host" && ((${seen[$host,bytes]:-0} >= ${seen[$host,next_quota_bytes]})); then
+        next_quota=${seen[$host,next_quota_bytes]:-}
+        if [[ $next_quota ]] && ! is_full "$host" && ((${seen[$host,bytes]:-0} >= next_quota)); then
             add_problem "$host" "the database exceeds the quota-backend-bytes with which etcd would start now: raise it"
         fi
     done
@@ -61,7 +62,11 @@ verify() {
     if text=$(describe_split || describe_refused_writes); then problems+=("$text"); fi
     require_no_problems "${@:3}"
 
-    try_step "$first" try_write || fail_step "the test write"
+    if [[ $lacks_login ]]; then
+        seen["$first,untested_write"]="the restored data lacks the script's login"
+    else
+        try_step "$first" try_write || fail_step "the test write"
+    fi
     # A member serves only after it has committed its own name and URLs (publishV3 in server/etcdserver/server.go).
     [[ -z ${seen[$first,untested_write]:-} ]] ||
         warn "No write was tried, because ${seen[$first,untested_write]}. etcd has a leader, no alarm, and room in its quota."
@@ -78,11 +83,15 @@ finish() {
         run_hook start_clients
         clients=started
     fi
-    step "${verified[*]}" finish_host
-    for host in "${verified[@]}"; do unset 'claimed[$host]'; done
     unfinished=''
+    finished="The recovery is finished, but may not be recorded on every host. Run this command again only if --check says so."
+    step "${verified[*]}" finish_host
+    finished="The recovery is finished. Do not run this command again."
+    for host in "${verified[@]}"; do unset 'claimed[$host]'; done
     [[ $clients != stopped ]] || echo "Now start or restart etcd's clients${patroni_nodes[*]:+, except Patroni}."
-    [[ $auth != password || -z $restarts_etcd ]] ||
-        echo "A request with an old token can hang. Restart each client that logs in with a password${etcd_users:+, such as those of $etcd_users}."
+    if [[ $auth == password && $restarts_etcd ]]; then
+        echo "A request with an old token can hang." \
+            "Restart each client that logs in with a password${etcd_users:+, such as those of $etcd_users}."
+    fi
     take_backup
 }

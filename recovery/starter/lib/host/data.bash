@@ -11,6 +11,15 @@ prepare_directory() {
     fi
 }
 
+# report_obstacles is the part of the inspection that is about a new cluster's first requests.
+report_obstacles() {
+    local authentication stored_alarms
+    read_authentication "$db"
+    read_stored_alarms "$db"
+    report authentication stored_alarms
+    [[ $supervisor != systemd ]] || has_tool etcdctl || echo "lacks_etcdctl yes"
+}
+
 # The hosts may share a staging directory.
 upload_path() { echo "${staging_dir:-$data_dir}/.incoming-$run_id@$host.db"; }
 
@@ -49,7 +58,7 @@ swap_data() {
     [[ -d $staged ]] || die "$staged has been removed"
     keep_origin
     record_replaced_data
-    enter_phase swapping "$@"
+    enter_phase swapping restored_source= "$@"
 
     # If this run is abandoned, its snapshot may be the last copy of the survivor's data.
     upload=$(upload_path)

@@ -22,6 +22,7 @@ inspect_host() {
         problem "the etcd that runs here may have data, so the host is not empty. If it is not a member, stop it: a recovery can then use the archive."
     fi
     check_data_files
+    [[ -z $restores_data ]] || report_obstacles
     report_other_data
     [[ $supervisor == kubelet && ! -f $manifest ]] || check_tools # the manifest names their image
     return 0

@@ -11,6 +11,9 @@
 #   staying_ids         the members that had this member's data when it was stopped for its replacement
 #   restored_revision, source_revision, source_ids
 #                       where the data came from. They stay, because a bumped revision does not tell how old the data is.
+#   restored_source     the source, once its cluster is verified. It stays until the data is replaced again.
+#   finished, finished_at
+#                       the last command that has finished, and when
 #
 # No lock is held while a command runs, because a sleeping laptop would hold it for ever. Each process of a run has the run's ID in
 # its environment, and reads the record before it does anything. A takeover changes the record, and then kills those processes.
@@ -88,7 +91,10 @@ finish_host() {
     [[ ${record[copy]##*/} != .survivor-*.db ]] || rm -f "${record[copy]}"
     discard_staged_files
     rm -f "$data_dir/.installed"
-    update_record run= who= command= archive= phase= unfinished= clients= source= hosts= copy= staying_ids= replaced_directory= replaced_revision=
+    update_record "finished=${record[command]}" "finished_at=$(date -u '+%F %T UTC')" \
+        "restored_source=${record[source]:-${record[restored_source]}}" \
+        run= who= command= phase= unfinished= clients= \
+        source= hosts= copy= archive= staying_ids= replaced_directory= replaced_revision=
 }
 
 # kill_commands_of RUN

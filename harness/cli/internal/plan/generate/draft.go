@@ -86,6 +86,7 @@ func (g Generator) EmptyDraft(cluster string) (planfile.Draft, error) {
 	return planfile.Draft{
 		NeedsPassword:  facts.Auth != nil && !facts.Auth.ByCertificate,
 		Users:          users,
+		HasPatroni:     len(facts.Patronis()) > 0,
 		Cluster:        cluster,
 		HasEtcdVersion: planfile.NamesEtcdRelease(cluster, g.Cache),
 		HasSize:        facts.DatabaseBytes > 0,

@@ -30,6 +30,7 @@ type Draft struct {
 	SampleBackup   string   // the file for rehearsals; "": none
 	NeedsPassword  bool     // etcd requires one
 	Users          []string // those of etcd whose passwords the cluster's files have
+	HasPatroni     bool
 	Runbooks       []Runbook
 	Omitted        []Omission
 	StarterFiles   map[string]string // as starter.Files returns them
