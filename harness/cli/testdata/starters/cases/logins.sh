@@ -43,6 +43,7 @@ undo=$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output" | tail -n 1)
 ETCDCTL_USER=root:first is_asked "$(with_password restore.sh)" --undo "$undo"
 says 'has a different password there'
 
+at "$all" 'rm -r /var/lib/etcd/before-*'
 lose_quorum
 ETCDCTL_USER=root:second is_asked "$(with_password rebuild.sh)" m1
 ETCDCTL_USER=root:second answers='anyway yes' run 0 "$(with_password rebuild.sh)" m1
@@ -53,6 +54,7 @@ as_root first auth disable
 is_asked restore.sh --roll-back m1:/srv/first.db
 says 'Authentication is ON'
 
+at "$all" 'rm -rf /var/lib/etcd/before-*'
 lose "$all"
 ETCDCTL_USER=root:first answers='anyway yes' run 0 restore.sh m1:/srv/first.db
 omits 'No write was tried'

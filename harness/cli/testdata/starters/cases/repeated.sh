@@ -39,11 +39,12 @@ undo=$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output" | tail -n 1)
 
 # After a second disaster, the same backup needs no option.
 lose "$all"
-answers=yes run 0 restore.sh /tmp/snapshot.db
+answers='older yes' run 0 restore.sh /tmp/snapshot.db
 
 answers='yes stop' run 0 restore.sh --undo "$undo"
 is_refused restore.sh --undo "$undo"
 
+at "$all" 'rm -r /var/lib/etcd/before-*'
 lose_quorum
 answers=yes run 0 rebuild.sh m1
 is_refused rebuild.sh m1
