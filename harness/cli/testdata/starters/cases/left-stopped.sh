@@ -13,6 +13,7 @@ paused=$(paused_before restore.sh swap_cluster)
 echo "$hooks" >>"${paused%/*}/facts.bash"
 begin ann "$paused" --roll-back /tmp/snapshot.db
 reply ann discard yes
+reaches ann 'Restoring the snapshot'
 reaches ann paused
 kill -INT -- "-${process[ann]}"
 ends ann

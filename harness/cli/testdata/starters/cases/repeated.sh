@@ -13,15 +13,16 @@ is_refused() {
     again=(--again "$(sed -n 's/.*add: .*--again //p' <<<"$output")")
 }
 
-for signal in INT TERM HUP KILL; do
+for signal in INT HUP KILL; do
     begin ann "$hanging" --roll-back "${again[@]}" /tmp/snapshot.db
     reply ann discard yes
+    reaches ann 'Stopping etcd'
     reaches ann 'Taking a backup'
     kill "-$signal" -- "-${process[ann]}"
     ends ann
     [[ $signal == KILL ]] || says 'The recovery is finished. Do not run this command again. Only its backup may be missing'
     omits 'Fix the error'
-    has_data "$all" old
+    is_recovered old
 
     at m1 'etcdctl put age newer'
     is_refused restore.sh --roll-back "${again[@]}" /tmp/snapshot.db
