@@ -4,7 +4,7 @@ has_found_unfinished='' # an earlier run may have stopped something
 
 # name_stopped_services follows release_hosts.
 name_stopped_services() {
-    local host service reached=() silent=() services=() has_stopped_clients=''
+    local host stopped reached=() silent=() services=() has_stopped_clients=''
     local -A stopped_on=()
     [[ $unfinished$has_found_unfinished && -z $finished$has_yielded ]] || return 0
     for host in "${hosts[@]}"; do
@@ -17,16 +17,16 @@ name_stopped_services() {
 
     for host in "${reached[@]}"; do
         ! is_among "$host" "${silent[@]}" || continue
-        while read -r service; do
-            if [[ $service == clients ]]; then
+        while read -r stopped; do
+            if [[ $stopped == clients ]]; then
                 has_stopped_clients=yes
                 continue
             fi
-            [[ ${stopped_on[$service]:-} ]] || services+=("$service")
-            stopped_on[$service]+=" $host"
+            [[ ${stopped_on[$stopped]:-} ]] || services+=("$stopped")
+            stopped_on[$stopped]+=" $host"
         done <"$scratch/$host.out"
     done
-    for service in "${services[@]}"; do echo "Left stopped: $service on${stopped_on[$service]}."; done
+    for stopped in "${services[@]}"; do echo "Left stopped: $stopped on${stopped_on[$stopped]}."; done
     ((${#silent[@]} == 0)) || echo "No answer from ${silent[*]}: etcd, and any API server, may be stopped there."
     [[ -z $has_stopped_clients ]] || clients=${clients:-stopped}
     name_stopped_clients

@@ -26,7 +26,8 @@ func TestAFinishedRecoverySaysSoAtEveryExit(t *testing.T) {
 func TestAFailureNamesWhatIsLeftStopped(t *testing.T) {
 	const prepare = `login=([m1,works]=yes [m2,works]=yes [m3,works]=yes); main() { unfinished=Unfinished.; exit 1; }
 		m1=etcd m2=$'etcd\nthe API server' m3=clients
-		call() { [[ ${!1} ]] && echo "${!1}" >"$scratch/$1.out"; }`
+		has_facts() { local each; for each in "${host_facts[@]}"; do read_fact "$each" "$1"; done; } # a local variable could hide one
+		call() { has_facts "$1" && [[ ${!1} ]] && echo "${!1}" >"$scratch/$1.out"; }`
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
 		"run_script":                        "again.\nLeft stopped: etcd on m1 m2.\nLeft stopped: the API server on m2.\nAny clients that you",
 		"stop_clients() { :; }; run_script": "The clients may still be stopped",
