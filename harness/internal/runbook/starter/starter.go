@@ -41,7 +41,7 @@ const (
 
 // templateVersion is recorded in each file. Raise it when a change to the bash is a reason for users to update.
 // Scripts without a version count as version 1.
-const templateVersion = 5
+const templateVersion = 6
 
 // unfitError explains why no template supports the cluster or the disaster.
 type unfitError struct{ error }

@@ -107,7 +107,7 @@ func TestScriptsHaveAVersionAndAShortMain(t *testing.T) {
 		if lines := strings.Count(between(t, r.Script, "\nmain() {", "\n}"), "\n") + 1; lines > screen {
 			t.Errorf("main of %s has %d lines, want at most %d", r.File, lines, screen)
 		}
-		if want := "from the template " + r.File + ", version 5."; !strings.Contains(r.Script, want) {
+		if want := "from the template " + r.File + ", version 6."; !strings.Contains(r.Script, want) {
 			t.Errorf("%s lacks %q", r.File, want)
 		}
 	}
