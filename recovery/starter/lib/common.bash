@@ -36,3 +36,6 @@ read_fact() {
     done
     die "the fact $1 has no entry for $2: add it"
 }
+
+# describes_machine PATH. An archive has such a file if a container mounts it, but a machine keeps its own.
+describes_machine() { is_among "$1" /etc/{passwd,group,shadow,gshadow,machine-id,fstab}; }

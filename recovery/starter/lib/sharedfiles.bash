@@ -168,12 +168,25 @@ list_differing_files() {
     local line path new=$versions/$1/new
     { grep -vxFf "$new.sums" "$reference_sums" || true; } | LC_ALL=C sort -k 3 | while IFS='' read -r line; do
         path=${line#* * }
+        if describes_machine "${path#.}" || [[ $path == ./opt/etcd-backup/* ]]; then continue; fi # no data needs them
         if [[ $1 != "$reference_host" ]]; then
             grep -qxF -- "$path" "$versions/shared" || continue
-            has_changed_between "$1" "$path" "$line" || continue
+            has_host_had_both "$1" "$path" "$line" || has_changed_between "$1" "$path" "$line" || continue
         fi
         if [[ -e $new/$path || -L $new/$path ]]; then echo "  ${path#.}"; else echo "  ${path#.} (missing)"; fi
     done
+}
+
+# has_host_had_both HOST PATH REFERENCE_LINE reports whether some host has changed from one of the two contents to the other, as when
+# a key is replaced on one host after another.
+has_host_had_both() {
+    local directory own_line
+    own_line=$(cd "$versions/$1/new" && print_checksums "$2")
+    [[ $own_line ]] || return
+    for directory in "$versions"/*/; do
+        if grep -qxF -- "$3" "$directory"*.sums && grep -qxF -- "$own_line" "$directory"*.sums; then return 0; fi
+    done
+    return 1
 }
 
 # has_changed_between HOST PATH REFERENCE_LINE reports whether a file may have changed between the host's archive and the reference.
@@ -188,6 +201,7 @@ has_changed_between() {
     parse_archive_name "${archive_of[$1]##*/}"
     if is_after_reference "$archive_time"; then
         newer_file=$versions/$1/new/$2 older_time=$reference_time
+        [[ -e $newer_file || -L $newer_file ]] || return # the host may never have had it
     elif [[ $reference_time ]]; then
         newer_file=${reference_sums%.sums}/$2 older_time=$archive_time
     else

@@ -46,6 +46,8 @@ func TestAFileThatChangedBetweenTwoTurnsIsNamedBeforeItIsInstalled(t *testing.T)
 		"job 10 m2; rotate 20; job 30 m1 m3; reinstall m1 m2 m3" + restore:                namesTheKey,
 		"job 30 m1 m3; rotate 40; job 50 m2; reinstall m1 m2 m3" + restore:                namesTheKey,
 		"job 10 m2; rotate 20; job 30 m1; rotate 40 3; job 50 m3; reinstall m2" + restore: namesTheKey,
+		// The key is changed on one host after another.
+		"job 05 m3; put 06 key.yaml 2 m1; job 08 m1; job 10 m2; put 20 key.yaml 2 m2 m3; job 30 m1; reinstall m2" + restore: namesTheKey,
 		// The new key has kept an old time, and no third host can tell.
 		"job 05 m1; job 10 m2; rotate 00; job 30 m1; hosts=(m1 m2) usable=(m1 m2); reinstall m1 m2" + restore: namesTheKey,
 
@@ -69,6 +71,9 @@ func TestAFileThatRightlyDiffersBetweenHostsRaisesNoAlarm(t *testing.T) {
 		"put 00 role backup m2 m3; put 00 role master m1; job 10 m2 m3" + restore:                                   raisesNoAlarm,
 		"put 00 role backup m1 m3; job 10 m2 m3" + restore:                                                          raisesNoAlarm,
 		"put 00 role backup m2 m3; put 00 role master m1; job 05 m1; job 10 m2 m3; put 20 role master m1" + restore: raisesNoAlarm,
+
+		"job 10 m2 m3; put 20 passwd new m1 m2 m3" + restore:                                    raisesNoAlarm,
+		"put 00 client.crt 1 m1 m3; job 30 m1 m3; job 31 m2; reinstall m2; restore $(at 30 m1)": raisesNoAlarm,
 
 		// The data is from before the change too.
 		"job 10 m1 m2 m3; rotate 20; reinstall m2; restore $(at 10 m1)": raisesNoAlarm,

@@ -56,7 +56,7 @@ install_path() {
     hidden=$(hidden_path "$1")
     if [[ -e $1 || -L $1 ]]; then
         ! is_installed "$1" || return 0
-        if is_among "$1" /etc/{passwd,group,shadow,gshadow,machine-id,fstab}; then # a container may mount them
+        if describes_machine "$1"; then
             echo "$1 is kept, because it describes the accounts or the hardware of this machine"
             return 0
         fi
