@@ -31,6 +31,7 @@ find_authentication() {
         read_authentication "$snapshot"
         future=${authentication:-off}
     fi
+    if [[ $auth_is_assumed ]] && ! has_later_data; then present=$future; fi
     for host in "${hosts[@]}"; do
         if [[ $restored_revision ]] && has_restored_data "$host"; then # an earlier run has made the change
             future=${seen[$host,authentication]:-$future} present=$future
@@ -117,10 +118,10 @@ review_other_logins() {
 
     changed=${seen[$newest,changed_users]:-}
     [[ $changed && $present == on ]] && has_later_data || return 0
-    warn "These users are missing in $source_name, or have a different password there: $changed. Their clients cannot log in until" \
-        "you repeat those changes, with 'etcdctl user add' or 'etcdctl user passwd'."
+    warn "These users are missing in $source_name, or may have a different password there: $changed. Their clients may not be able" \
+        "to log in until you repeat those changes, with 'etcdctl user add' or 'etcdctl user passwd'."
     with_patroni say "  If Patroni is one of them, do that as soon as etcd serves, because PostgreSQL stays down until then." >&2
-    obstacles+=("the logins of $changed will not work")
+    obstacles+=("the logins of $changed may not work")
 }
 
 with_and() {

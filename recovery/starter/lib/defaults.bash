@@ -6,6 +6,7 @@ config_files=()   # the files from which etcd gets its settings
 warnings=()       # printed by every script
 etcd_version=3    # such as 3.6
 auth=''           # password or certificate, if etcd has authentication
+auth_is_assumed='' # yes: nobody has seen that etcd requires a password
 etcd_users=''     # those of the clients that you restart after a recovery
 has_backup_job='' # yes: a snapshot that your user cannot read is copied with sudo
 backups_in_s3=''  # yes: --check requires the program aws

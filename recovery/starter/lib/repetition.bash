@@ -21,6 +21,9 @@ refuse_repetition() {
         if serves_source "$host"; then witness=$host; fi
     done
     [[ $witness ]] || return 0
+    if [[ $survivor ]] && ! is_among "$survivor" "${serving[@]}" && ((${seen[$survivor,revision]:-0} > ${seen[$witness,revision]})); then
+        return 0 # a new failure: the survivor has writes that the cluster lacks
+    fi
     revision=${seen[$witness,record_restored_revision]}
     [[ $repeated_revision != "$revision" ]] || return 0
 

@@ -108,11 +108,12 @@ func TestALoginThatTheBackupLacksNeedsItsOwnWord(t *testing.T) {
 		"snapshot=never.db; review":                           "Authentication is OFF" + asked,
 		"auth='' snapshot=off.db; present second.db; review":  "Authentication is OFF" + asked,
 		"auth='' snapshot=off.db; review":                     "^$",
+		"auth_is_assumed=yes snapshot=never.db; review":       "^$",
 		"present off.db; review":                              "Authentication is ON" + asked,
 		"auth='' ETCDCTL_USER=root:first; review; echo $auth": "Authentication is ON.*asked for anyway\npassword\n$",
 		"auth=''; present first.db; staged; review":           "requires a login" + asked,
 
-		"ETCDCTL_USER=root:first; present second.db; staged; review":                "different password there: ann, app\\." + asked,
+		"ETCDCTL_USER=root:first; present second.db; staged; review":                "different password there: ann, app, root\\." + asked,
 		"ETCDCTL_USER=root:first job=root:second; present first.db; staged; review": "^WARNING: The backup job on m1 [^\n]*\n$",
 
 		"snapshot='' survivor=m1 ETCDCTL_USER=root:second; present first.db; review":  "different password there" + asked,

@@ -63,13 +63,14 @@ func TestARepetitionDiscardsNoWrite(t *testing.T) {
 		repeat  = "; refuse_repetition"
 	)
 	expectCalls(t, generate(t, "systemd", "data-lost"), prepare, map[string]string{
-		"restored m1 serving" + repeat:                         refused,
-		"restored m1 serving; repeated_revision=6000" + repeat: refused,
-		"restored m1 serving; rolls_back=''" + repeat:          "add: --roll-back --again 7000\nexit status 77$",
-		"restored m1 serving; repeated_revision=7000" + repeat: "^$",
-		"restored m1 serving; source_id=other" + repeat:        "^$",
-		"restored m1 serving revision=1" + repeat:              "^$",
-		"restored m1 stopped" + repeat:                         "^$",
+		"restored m1 serving" + repeat:                                            refused,
+		"restored m1 serving; repeated_revision=6000" + repeat:                    refused,
+		"restored m1 serving; rolls_back=''" + repeat:                             "add: --roll-back --again 7000\nexit status 77$",
+		"restored m1 serving; repeated_revision=7000" + repeat:                    "^$",
+		"restored m1 serving; source_id=other" + repeat:                           "^$",
+		"restored m1 serving revision=1" + repeat:                                 "^$",
+		"restored m1 serving; survivor=m3; has m3 stopped revision=7050" + repeat: "^$",
+		"restored m1 stopped" + repeat:                                            "^$",
 
 		"restored m1 serving; has m2 serving record_source=s record_phase=starting" + repeat: "^$",
 

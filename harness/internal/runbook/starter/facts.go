@@ -115,6 +115,9 @@ func (s *site) declareCluster() []string {
 	if users := s.clientUsers(); len(users) > 0 {
 		lines = append(lines, "etcd_users="+words.SingleQuote(words.And(users)))
 	}
+	if s.cluster.Auth.IsAssumed {
+		lines = append(lines, "auth_is_assumed=yes")
+	}
 	return append(lines, "auth='password'")
 }
 

@@ -27,12 +27,12 @@ judge_certificate() {
     fi
 }
 
-# list_changed_users FILE OTHER_FILE prints the users whose login the other file lacks, except the one of this run.
+# list_changed_users FILE OTHER_FILE prints the users whose login the other file lacks.
 list_changed_users() {
     local users others hash user changed=''
     users=$(print_users "$1") && others=$(print_users "$2") || return 0
     while read -r _ hash user; do
-        [[ $user && $user != "${etcd_user%%:*}" && $others$'\n' != *" $hash $user"$'\n'* ]] || continue
+        [[ $user && $others$'\n' != *" $hash $user"$'\n'* ]] || continue
         changed+=${changed:+, }$user
     done <<<"$users"
     echo "$changed"

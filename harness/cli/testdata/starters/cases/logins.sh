@@ -36,7 +36,7 @@ says 'lacks the user in ETCDCTL_USER'
 at m2 'echo ETCDCTL_USER=root:second >/etc/etcd-backup.env'
 ETCDCTL_USER=root:first answers='discard yes anyway' run 0 "$(with_password restore.sh)" --roll-back m1:/srv/first.db
 at m2 'rm /etc/etcd-backup.env'
-says 'The backup job on m2 has a login' 'These users are missing .*: ann\.'
+says 'The backup job on m2 has a login' 'These users are missing .*: ann, root\.'
 omits 'No write was tried'
 undo=$(sed -n 's/.*run: restore.sh --undo //p' <<<"$output" | tail -n 1)
 
