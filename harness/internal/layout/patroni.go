@@ -53,6 +53,7 @@ type PatroniNode struct {
 	RunsAs         string // runs Patroni; it differs from User if the unit's command changes the user
 	WorkingDir     string
 	SettingsPath   string // the file or the directory that Patroni gets as its argument; "" if it has only variables
+	Engine, Image  string // if the unit's command is "ENGINE run IMAGE ...", as with docker
 	// Unsupported completes "Patroni ..." with why the node is in no cluster of Patronis, or is "".
 	Unsupported string
 
@@ -137,6 +138,9 @@ func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
 	p.Program, p.SettingsPath, p.RunsAs = n.findPatroniCall(args)
 	if p.Program == "" {
 		return p, false
+	}
+	if call, isEngine := shellscan.ReadEngineCall(args); isEngine && call.Verb == "run" && !call.Compose {
+		p.Engine, p.Image = args[0], call.Operands[0]
 	}
 	switch {
 	case p.User != "root":

@@ -17,6 +17,7 @@ max_backup_hours=25 # --check fails if the last backup of every host is older
 patroni_nodes=()   # their keys, such as /service/orders/members/pg-1
 ignored_patroni=() # the keys of nodes, or the prefixes of clusters, that are gone or that you recover yourself
 declare -A patroni_host=() patroni_unit=() patroni_data_dir=() patroni_list=()
+declare -A patroni_python=() # the command that runs a node's Python 3, if that is in a container or the scripts do not find it
 
 # These have an entry for each host. They are always declared with "declare -A".
 declare -A ssh_host=() name=() peer_url=() client_url=()

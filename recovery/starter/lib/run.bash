@@ -114,6 +114,7 @@ at_exit() {
     stop_jobs
     release_hosts
     [[ -z $unfinished ]] || echo "$unfinished Fix the error, and run this command again." >&2
+    with_patroni name_stopped_nodes
     if [[ $unfinished && $clients == stopped ]] && has_hook stop_clients; then
         echo "The clients may still be stopped." >&2
     fi

@@ -36,8 +36,7 @@ func readSources(templates fs.FS) (sources, error) {
 func readSourcesFor(templates fs.FS, c *layout.Cluster) (sources, error) {
 	all, err := readSources(templates)
 	if len(c.Patronis()) == 0 {
-		delete(all, libraryDir+"/"+patroniFile)
-		all[loaderFile] = strings.Replace(all[loaderFile], `source "$library/`+patroniFile+"\"\n", "", 1)
+		all.removePatroni()
 	}
 	return all, err
 }

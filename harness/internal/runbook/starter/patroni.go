@@ -2,14 +2,22 @@ package starter
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// patroniFile is the part of the library that only clusters with Patroni get.
-const patroniFile = "patroni.bash"
+// removePatroni removes the part of the library that only clusters with Patroni get.
+func (s sources) removePatroni() {
+	for name := range s {
+		if file := path.Base(name); strings.HasPrefix(file, "patroni") {
+			delete(s, name)
+			s[loaderFile] = strings.Replace(s[loaderFile], `source "$library/`+file+"\"\n", "", 1)
+		}
+	}
+}
 
 func (s *site) patroniNodes() (nodes []layout.PatroniNode) {
 	for _, p := range s.cluster.Patronis() {
@@ -47,13 +55,31 @@ func (s *site) declarePatroni() []string {
 		}
 		return array("declare -A "+name, entries)
 	}
-	return []string{
+	lines := []string{
 		array("patroni_nodes", keys),
 		declare("patroni_host", func(node layout.PatroniNode) string { return node.Hostname }),
 		declare("patroni_unit", func(node layout.PatroniNode) string { return node.Unit }),
 		declare("patroni_data_dir", layout.PatroniNode.DataDir),
 		declare("patroni_list", listCommand),
 	}
+	if slices.ContainsFunc(nodes, func(node layout.PatroniNode) bool { return node.Image != "" }) {
+		lines = append(lines, declare("patroni_python", pythonCommand))
+	}
+	return lines
+}
+
+// pythonCommand returns the command that runs the Python of a node's image, also while Patroni is stopped. Without an image it
+// returns "", and the scripts search the host.
+func pythonCommand(node layout.PatroniNode) string {
+	if node.Image == "" {
+		return ""
+	}
+	command := []string{node.Engine, "run", "--rm", "--interactive", "--network", "none", "--pull", "never", "--entrypoint"}
+	if !path.IsAbs(node.Program) {
+		return scriptLine(append(command, "python3", node.Image))
+	}
+	searchPath := "PATH=" + path.Dir(node.Program) + ":/usr/local/bin:/usr/bin" // the first may be a virtualenv
+	return scriptLine(append(command, "env", node.Image, searchPath, "python3"))
 }
 
 // listCommand returns the command with which root lists a node's cluster, as the node's user and with its settings.
@@ -64,8 +90,13 @@ func listCommand(node layout.PatroniNode) string {
 	if node.SettingsPath != "" {
 		command = append(command, "-c", node.SettingsPath)
 	}
-	for i, word := range command {
-		command[i] = words.ScriptWord(word)
+	return scriptLine(append(command, "list"))
+}
+
+func scriptLine(command []string) string {
+	var quoted []string
+	for _, word := range command {
+		quoted = append(quoted, words.ScriptWord(word))
 	}
-	return strings.Join(append(command, "list"), " ")
+	return strings.Join(quoted, " ")
 }
