@@ -79,6 +79,8 @@ func TestRealHostsKeepPatronisRowsWithStarterRunbooks(t *testing.T) {
 		{"refusals", "rolled-back"},
 		{"interrupted", "newest-unreachable", "promoted-replica"},
 		{"no-switchover", "stopped-replica"},
+		{"former-primary", "stale-settings", "no-timeline"},
+		{"obstacles", "delayed-standby"},
 	} {
 		t.Run(names[0], func(t *testing.T) {
 			needs.Declare(t, needs.Docker, needs.Slow)

@@ -139,7 +139,7 @@ func (n *node) readPatroni(unit string) (p PatroniNode, found bool) {
 	if p.Program == "" {
 		return p, false
 	}
-	if call, isEngine := shellscan.ReadEngineCall(args); isEngine && call.Verb == "run" && !call.Compose {
+	if call, isEngine := shellscan.ReadEngineCall(args); isEngine && call.Verb == "run" && !call.Compose && len(call.Operands) > 0 {
 		p.Engine, p.Image = args[0], call.Operands[0]
 	}
 	switch {

@@ -92,6 +92,7 @@ compare_with_restored_settings() {
     local node members differences
     run_on_hosts "${verified[0]}" run_etcdctl 20 get --print-value-only "$1/config"
     ((${#failed_hosts[@]} == 0)) || fail_step "reading Patroni's keys"
+    [[ -s $scratch/${verified[0]}.out ]] || return 0
     find_members "$1"
     node_input=()
     for node in "${members[@]}"; do node_input["$node"]=$(<"$scratch/${verified[0]}.out"); done

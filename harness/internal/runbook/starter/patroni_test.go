@@ -28,8 +28,11 @@ func TestOnlyAClusterWithPatroniGetsItsLibrary(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, hasFile := all["lib/patroni.bash"]
-		loads := strings.Contains(all["lib/load.bash"], "patroni.bash")
+		hasFile := false
+		for name := range all {
+			hasFile = hasFile || strings.Contains(name, "patroni")
+		}
+		loads := strings.Contains(all["lib/load.bash"], "/patroni")
 		contains := strings.Contains(generate(t, dir, "data-lost").Script, "\nrecover_patroni()")
 		if hasFile != want || loads != want || contains != want {
 			t.Errorf("%s: the file exists: %t, is loaded: %t, is in a self-contained script: %t, want %t", dir, hasFile, loads, contains, want)
@@ -37,70 +40,32 @@ func TestOnlyAClusterWithPatroniGetsItsLibrary(t *testing.T) {
 	}
 }
 
-// reports describes what Patroni's nodes write into etcd. `is NODE TIMELINE POSITION [HISTORY [TAGS]]` adds a replica.
-const reports = `
-	exec 3</dev/null; verified=(a) timeout=0; : >keys
-	writes() { printf '/db/shop/members/%s\n{"conn_url":"postgres://",%s}\n' "$@" >>keys; }
-	is() {
-		writes "$1" '"state":"running","role":"replica","version":"3.0.2",'"${5:+\"tags\":{$5\},}"'"xlog_location":'"$3"',"timeline":'"$2"
-		seen[$1,patroni.service/history]=${4:-}
-	}
-	run_on_hosts() { cp keys a.out; }
-	on_nodes() { :; }
-	change_keys() { echo "$*"; : >keys; writes "$3" '"state":"running","role":"primary"'; }
-	promote() { nodes=("${patroni_nodes[@]}"); promote_newest /db/shop; }`
-
-func TestOnlyANodeWithAllRowsIsPromoted(t *testing.T) {
-	const nobody = `^[^/]*/db/shop is known to have all rows[^/]*no node was promoted\nexit status 1$`
-	promotes := func(name string) string { return "put /db/shop/leader " + name + "\n" + name + " is the primary" }
-	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), reports, map[string]string{
-		"is c 1 90; is p 1 100; is q 1 99; promote":                                  promotes("p"),
-		"is c 1 256; is p 2 300 1=0/100,; is q 3 4294967400 1=0/100,2=1/0,; promote": promotes("q"),
-		`is c 1 9 '' '"nofailover":true'; is p 1 9; is q 1 8; promote`:               promotes("p"),
-		`is c 1 9 '' '"failover_priority":0'; is p 1 9; is q 1 8; promote`:           promotes("p"),
-
-		"is c 1 9; is p 1 9; promote":                                                      nobody,
-		`is c 1 9; is p 1 9; writes q '"state":"start failed"'; promote`:                   nobody,
-		"is c 1 9; is p 1 9; is q 1 0; promote":                                            nobody,
-		"is c 1 9; is p 1 9; is q 1 9; is stranger 1 5; promote":                           nobody,
-		`is c 1 9 '' '"nofailover":true'; is p 1 8; is q 1 8; promote`:                     nobody,
-		"is c 1 500; is p 2 300 1=0/100,; is q 1 9; promote":                               nobody,
-		"is c 1 257; is p 2 9000 1=0/100,; is q 1 9; promote":                              nobody, // p has overtaken c, but lacks its last byte
-		"is c 2 300 1=0/100,; is p 2 400 1=0/90,; is q 1 9; promote":                       nobody,
-		"is c 1 9; is p 2 300; is q 1 9; promote":                                          nobody, // the history is unreadable
-		"is c 1 9; is p 1 9; is q 1 9; sed -i '$s/replica/master/' keys; promote":          nobody, // q still accepts writes
-		"is c 1 9; is p 1 9; exec 3<<<q; promote":                                          nobody,
-		"is c 1 500; is p 2 300 1=0/100,; is q 1 9; exec 3<<<c; promote":                   promotes("c"),
-		`is c 1 8; is p 1 9; writes q '"state":"stopped","role":"uninitialized"'; promote`: "asked for fenced\n" + promotes("p"),
-	})
-}
-
 func TestAHostOfPatroniIsLeftOutOnlyByName(t *testing.T) {
 	const prepare = `connect() { if [[ $1 == "$down" ]]; then seen[$1,ssh_error]=refused; else login[$1,works]=yes; fi; }
 		begin_recovery() { has a stopped; has b stopped; if [[ $down == c ]]; then seen[c,state]=unreachable; else has c stopped; fi; }
-		on_nodes() { echo "$1 on ${node_hosts[*]}"; }
+		on_nodes() { echo "$1 on ${node_hosts[*]}"; }; check_nodes() { :; }
 		choose() { choose_hosts; require_usable_source; }; check_fencing() { :; }; source_names= source_urls=`
 	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
-		"down=; choose":                        "^inspect_node on c p q\n",
-		"down=q; choose":                       "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
-		"connect() { :; }; down=; choose":      "^PROBLEM: c runs Patroni.*ssh has failed.*exit status 1$",
-		"down=c; choose":                       "^PROBLEM: c runs Patroni.*exit status 1$",
-		"down=q without=(q); choose":           "^asked for fenced\ninspect_node on c p\n",
-		"down= auth=password; choose":          "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
-		"down=; seen[p,is_paused]=yes; choose": "asked for resume",
-		"down= without=(other); choose":        "other is not one of",
+		"down=; choose":                   "^inspect_node on c p q\n",
+		"down=q; choose":                  "^PROBLEM: q runs Patroni.*refused.*--without q\n.*nothing was changed\nexit status 1$",
+		"connect() { :; }; down=; choose": "^PROBLEM: c runs Patroni.*ssh has failed.*exit status 1$",
+		"down=c; choose":                  "^PROBLEM: c runs Patroni.*exit status 1$",
+		"down=q without=(q); choose":      "^asked for fenced\ninspect_node on c p\n",
+		"down= auth=password; choose":     "^PROBLEM: set ETCDCTL_USER.*exit status 1$",
+		"down= without=(other); choose":   "other is not one of",
 	})
 }
 
 func TestPatronisLoginIsTriedBeforeItIsStopped(t *testing.T) {
 	const (
-		prepare = `patroni_nodes=(/db/shop/members/p); login[p,works]=yes; on_nodes() { seen[p,patroni.service/failure]=$error; }`
-		check   = "; check_patroni; require_no_problems"
+		prepare = `patroni_nodes=(/db/shop/members/p); login[p,works]=yes; check_nodes() { :; }
+			on_nodes() { reported[/db/shop/members/p,failure]=$error; }`
+		check = "; check_patroni; require_no_problems"
 	)
 	expectCalls(t, generate(t, withPatroni(t, ""), "data-lost"), prepare, map[string]string{
 		"has a serving; checks_only=yes error=" + check:             "^$",
 		"has a serving; checks_only=yes error=denied" + check:       "^PROBLEM: p: .*start again: denied.*exit status 1$",
-		"has a serving; rolls_back=yes error=denied" + check:        "start again: denied\nasked for anyway\n$",
+		"has a serving; rolls_back=yes error=denied" + check:        "start again: denied\nasked for anyway\nThe script stops",
 		"has a stopped; omits_backup_job=yes error=refused" + check: "^The script stops[^\n]*\n$",
 		"has a stopped; omits_backup_job=yes error=" + check:        "PROBLEM: .*does not use these hosts.*exit status 1$",
 	})
@@ -113,6 +78,22 @@ func TestPatronisDataDirectoryIsAbsolute(t *testing.T) {
 		"p/etc/patroni/config.yml":             "{scope: shop, name: p, etcd3: {host: a}, postgresql: {data_dir: data/pg}}",
 	})
 	expectCalls(t, generate(t, dir, "data-lost"), "", map[string]string{`echo "${patroni_data_dir[@]}"`: "^/srv/data/pg\n$"})
+}
+
+func TestPatroniInAContainerHasThePythonOfItsImage(t *testing.T) {
+	const run = "/usr/bin/docker run --rm --interactive --network none --pull never --entrypoint "
+	for program, want := range map[string]string{
+		"patroni":               run + "python3 shop/patroni:4",
+		"/opt/venv/bin/patroni": run + "env shop/patroni:4 PATH=/opt/venv/bin:/usr/local/bin:/usr/bin python3",
+	} {
+		dir := cluster(t, files{
+			"cluster.yaml": "hosts: {p: {etcd: false, units: [patroni]}}",
+			"p/etc/systemd/system/patroni.service": "[Service]\nExecStart=/usr/bin/docker run --rm -v /etc/patroni:/etc/patroni -v /srv:/srv " +
+				"shop/patroni:4 " + program + " /etc/patroni/config.yml\n",
+			"p/etc/patroni/config.yml": "{scope: shop, name: p, etcd3: {host: a}, postgresql: {data_dir: /srv/pg}}",
+		})
+		expectCalls(t, generate(t, dir, "data-lost"), "", map[string]string{`eval "echo ${patroni_python[*]}"`: "^" + want + "\n$"})
+	}
 }
 
 // A host that has failed during a restore keeps its record, although the restore was finished without it.

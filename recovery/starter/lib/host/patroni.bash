@@ -57,7 +57,7 @@ list_pythons() {
 # run_python CODE ARGUMENT...
 run_python() (
     cd /
-    eval "$python"' -I -c "$@"'
+    eval "$python"' -I -S -c "$@"'
 )
 
 # read_json KIND TEXT reports what patroni.py finds in the text, and leaves that in report.

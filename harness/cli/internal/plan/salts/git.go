@@ -3,7 +3,9 @@ package salts
 import (
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/repository"
@@ -15,6 +17,7 @@ var errUncommitted = errors.New("not all of them are committed")
 // completes a sentence about them, and may be repository.ErrNoGit.
 //
 // It compares the bytes, because `git status` also accepts a file that a filter encrypts, or that is assumed to be unchanged.
+// A file in a submodule is compared with the commit of that submodule which the last commit names.
 func CheckCommitted(ctx context.Context, plan string, files []string) error {
 	err := compareWithCommit(ctx, append([]string{plan}, files...))
 	if err == nil || errors.Is(err, repository.ErrNoGit) {
@@ -34,7 +37,7 @@ func compareWithCommit(ctx context.Context, files []string) error {
 		paths = append(paths, path)
 	}
 	dir := filepath.Dir(paths[0])
-	committed, err := committedObjects(ctx, dir)
+	committed, err := committedObjects(ctx, dir, paths)
 	if err != nil {
 		return err
 	}
@@ -52,13 +55,18 @@ func compareWithCommit(ctx context.Context, files []string) error {
 	return nil
 }
 
-// committedObjects returns the object ID of each file in the last commit, by its absolute path.
-func committedObjects(ctx context.Context, dir string) (map[string]string, error) {
+// committedObjects returns the object ID of each file in the last commit, by its absolute path. Of the submodules, it reads those
+// that contain one of the paths.
+func committedObjects(ctx context.Context, dir string, paths []string) (map[string]string, error) {
 	root, err := repository.Git(ctx, dir, "", "rev-parse", "--show-toplevel")
 	if err != nil {
 		return nil, err
 	}
-	tree, err := repository.Git(ctx, dir, "", "ls-tree", "-r", "-z", "--full-tree", "HEAD")
+	return objectsOfCommit(ctx, root, "HEAD", paths)
+}
+
+func objectsOfCommit(ctx context.Context, root, commit string, paths []string) (map[string]string, error) {
+	tree, err := repository.Git(ctx, root, "", "ls-tree", "-r", "-z", "--full-tree", commit)
 	if err != nil {
 		return nil, err
 	}
@@ -66,9 +74,21 @@ func committedObjects(ctx context.Context, dir string) (map[string]string, error
 	objects := map[string]string{}
 	for entry := range strings.SplitSeq(tree, "\x00") {
 		header, name, _ := strings.Cut(entry, "\t")
+		path := filepath.Join(root, name)
 		if _, object, isFile := strings.Cut(header, " blob "); isFile {
-			objects[filepath.Join(root, name)] = object
+			objects[path] = object
+		}
+		if _, pinned, isSubmodule := strings.Cut(header, " commit "); isSubmodule && containsAny(path, paths) {
+			inner, err := objectsOfCommit(ctx, path, pinned, paths)
+			if err != nil {
+				return nil, err
+			}
+			maps.Copy(objects, inner)
 		}
 	}
 	return objects, nil
+}
+
+func containsAny(dir string, paths []string) bool {
+	return slices.ContainsFunc(paths, func(path string) bool { return strings.HasPrefix(path, dir+string(filepath.Separator)) })
 }

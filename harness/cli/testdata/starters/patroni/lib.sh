@@ -30,3 +30,14 @@ has_no_primary() {
     [[ $(shop primary 2>&1) == '0 writable servers' ]] || fail "a server is writable"
     [[ $(at dcs-1 'etcdctl get /db/shop/leader --print-value-only') == restore-in-progress ]] || fail "the leader key has changed"
 }
+
+patronictl() { at pg-1 "patronictl -c /etc/patroni/config.yml ${*@Q}"; }
+has_setting() { at "$1" "grep -q '$2' /var/lib/postgresql/shop/patroni.dynamic.json"; }
+
+# demote_primary waits until the primary has noticed the loss of etcd.
+demote_primary() {
+    lose "$members"
+    eventually is_replica "$1"
+}
+
+is_replica() { [[ $(shop sql "$1" 'select pg_is_in_recovery()') == t ]]; }
