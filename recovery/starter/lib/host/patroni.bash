@@ -196,7 +196,7 @@ try_patronictl() (
     done < <("${as_owner[@]}" cat "/proc/$pid/environ")
 
     output=$(cd "$cwd" && eval "$list" 2>&1) || end_attempt "'$list' fails: ${output##*$'\n'}. With passwords, etcd 3.4.42, 3.5.28, 3.6.9" \
-        "and later need Patroni 3.3.9, 4.0.8, 4.1.1, or a later release of their series."
+        "and later need at least Patroni 3.3.9, 4.0.8 or 4.1.1, depending on its series."
 )
 
 end_attempt() {
