@@ -34,6 +34,7 @@ recover_patroni() {
         change_keys del --prefix "$prefix/"
         change_keys put "$prefix/leader" "${first_leader[$prefix]}"
         put_settings "$prefix"
+        if is_standby_cluster "$prefix"; then put_system_id "$prefix/members/${first_leader[$prefix]}"; fi
     done
 
     echo "Starting Patroni on ${node_hosts[*]}, and waiting for each node's position."
@@ -82,6 +83,11 @@ choose_first_leader() {
 }
 
 change_keys() { try_step "${verified[0]}" retry 20 run_etcdctl 10 "$@" || fail_step "changing Patroni's keys"; }
+
+# put_system_id NODE makes a node of another database exit, before it tries to follow this one, and perhaps replaces its data.
+put_system_id() {
+    if has_database "$1"; then change_keys put "${1%/members/*}/initialize" "${reported[$1,system_id]}"; fi
+}
 
 # name_stopped_nodes is for at_exit. It asks the hosts, because a stop or a start may have failed, or may be an earlier run's.
 name_stopped_nodes() {

@@ -8,6 +8,7 @@ promote_newest() {
     review_positions
     ((${#empty[@]} == 0)) || confirm "PostgreSQL has no data on ${empty[*]##*/}. Is that data lost for good, and any former machine fenced?" fenced
     choose_primary || ask_for_primary "$1"
+    put_system_id "$primary"
     change_keys put "$1/leader" "${primary##*/}"
     await_leader_node "$primary" primary
 }

@@ -26,7 +26,7 @@ func expectOnNodes(t *testing.T, patterns map[string]string) {
 const promotesNobody = `is known to have all rows[^/]*no node was promoted\nexit status 1$`
 
 func promotes(name string) string {
-	return "put /db/shop/leader " + name + "\n" + name + " is the primary"
+	return "put /db/shop/initialize \\d+\nput /db/shop/leader " + name + "\n" + name + " is the primary"
 }
 
 func TestOnlyANodeWithAllRowsIsPromoted(t *testing.T) {
@@ -118,7 +118,7 @@ func TestPatronisDynamicSettingsNeverGoBackSilently(t *testing.T) {
 func TestAStandbyClusterStartsUnderItsFormerLeader(t *testing.T) {
 	const standby = `has_settings 'c p q' '{"standby_cluster":{"host":"main","recovery_min_apply_delay":"1h"}}'; `
 	startsUnder := func(name string) string {
-		return "^(put /db/shop/leader " + name + "\n|del [^\n]*\n|put /db/shop/config [^\n]*\n)+Starting.*" + name + " is the standby leader"
+		return "^(put /db/shop/leader " + name + "\n|del [^\n]*\n|put /db/shop/(config|initialize) [^\n]*\n)+Starting.*" + name + " is the standby leader"
 	}
 	expectOnNodes(t, map[string]string{
 		standby + "follows q main; recover_patroni":                                                                 startsUnder("q"),

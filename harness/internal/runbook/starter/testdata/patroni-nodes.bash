@@ -52,7 +52,7 @@ change_keys() {
     echo "$*"
     if [[ $1 == del ]]; then
         rm -f etcd/config etcd/members/[cpq]
-    elif [[ $3 != restore-in-progress ]]; then
+    elif [[ $2 == */leader && $3 != restore-in-progress ]]; then
         echo '{"state":"running","role":"primary"}' | tee "$3/member" >"etcd/members/$3"
     fi
 }
