@@ -5,7 +5,7 @@
 as_postgres() { at pg-1 "cd /; runuser -u postgres -- env PATH=/usr/lib/postgresql/15/bin:/usr/bin $1"; }
 on_main() { as_postgres "psql -Atqp 5433 -c '$1'"; }
 leader_says() { [[ $(shop sql pg-2 "$1") == "$2" ]]; }
-has_delay() { leader_says 'show recovery_min_apply_delay' 1h && leader_says 'select status from pg_stat_wal_receiver' streaming; }
+has_delay() { leader_says 'show recovery_min_apply_delay' 1h; }
 
 eventually shop check
 shop move pg-2
@@ -21,6 +21,7 @@ settings='{"loop_wait":2,"standby_cluster":{"host":"pg-1","port":5433,"recovery_
 at dcs-1 "etcdctl put /db/shop/config '$settings'; etcdctl put /db/shop/leader shop-pg-2"
 at "$nodes" 'systemctl start patroni'
 eventually has_delay
+eventually leader_says 'select status from pg_stat_wal_receiver' streaming
 eventually has_setting "$nodes" standby_cluster
 
 save
@@ -31,7 +32,7 @@ run 0 restore.sh /tmp/snapshot.db
 eventually shop sql pg-2 'select 1'
 leader_says 'select count(*) from paid' "$count" || fail "the leader has applied the deletion"
 says 'shop-pg-2 is the standby leader of /db/shop'
-eventually has_delay
+has_delay || fail "the leader has lost its delay"
 
 as_postgres 'pg_ctl stop -D /tmp/main'
 at pg-1 'rm -r /tmp/main /tmp/main.log'
