@@ -129,6 +129,7 @@ at_exit() {
     [[ -z $unfinished ]] || echo "$unfinished Fix the error, and run this command again." >&2
     [[ -z $unfinished || -z $lacks_login ]] || echo "Set ETCDCTL_USER to a login from the time of the restored data." >&2
     name_stopped_services >&2
+    with_patroni name_stopped_nodes
     disconnect
     rm -rf "$scratch" "$sockets"
     if [[ $is_still_owner ]] && mkdir -m 700 "$scratch"; then
