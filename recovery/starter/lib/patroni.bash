@@ -69,12 +69,12 @@ choose_first_leader() {
 
     find_members "$1"
     find_former_leaders "${dynamic_settings[$1,upstream]}"
-    if ((${#former_leaders[@]} == 1)); then
+    if ((${#former_leaders[@]} == 1)) && has_unit "${former_leaders[0]}"; then
         first_leader[$1]=${former_leaders[0]##*/}
     elif ((${#members[@]} == 1)); then
         first_leader[$1]=${members[0]##*/}
     elif [[ ${first_leader[$1]:-$placeholder} == "$placeholder" ]]; then
-        echo "$1 is a standby cluster, and its former leader is not known. Only the leader keeps a delay: the other nodes apply all" \
+        echo "$1 is a standby cluster, and its former leader is not known, or cannot start. Only the leader keeps a delay: the other nodes apply all" \
             "the log that they have. Type the name of the leader, which is one of ${members[*]##*/}. To stop, press Enter." >&2
         read_node "$1"
         is_among "$chosen" "${members[@]}" || die "no standby leader was chosen"

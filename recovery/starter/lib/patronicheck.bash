@@ -12,7 +12,7 @@ check_patroni() {
     check_nodes
     for prefix in "${prefixes[@]}"; do
         check_databases "$prefix"
-        check_settings "$prefix"
+        check_dynamic_settings "$prefix"
     done
     [[ $has_unfinished_run ]] || check_patroni_login
     for obstacle in "${obstacles[@]}"; do report_drift "$obstacle"; done
@@ -31,7 +31,10 @@ check_nodes() {
     local node host
     for node in "${nodes[@]}"; do
         host=${patroni_host[$node]}
-        if ! has_unit "$node"; then
+        if [[ ${reported[$node,unit_state]:-} == not-found && ${reported[$node,stopped]:-} != *PostgreSQL ]]; then
+            problems+=("$host: PostgreSQL runs, but there is no unit ${patroni_unit[$node]}. A Patroni that the script cannot stop could become a
+  second primary. Correct patroni_unit in your facts, or stop Patroni and PostgreSQL there yourself.")
+        elif ! has_unit "$node"; then
             obstacles+=("$host: the unit ${patroni_unit[$node]} is missing, masked or invalid, so Patroni cannot start: repair it")
         elif lacks_python "$node"; then
             obstacles+=("$(describe_missing_python "$node")")

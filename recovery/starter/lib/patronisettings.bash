@@ -6,8 +6,8 @@
 declare -A dynamic_settings=() # the chosen ones, by PREFIX,KEY. The keys are those of describe_settings in host/patroni.py.
 declare -A chosen_copy=()      # the operator's answer, by the copies among which it chose
 
-# check_settings PREFIX adds to obstacles. A recovery has its own question for copies that differ.
-check_settings() {
+# check_dynamic_settings PREFIX adds to obstacles. A recovery has its own question for copies that differ.
+check_dynamic_settings() {
     local members copies differences node
     find_copies "$1"
     if [[ $differences && $checks_only ]]; then
@@ -17,8 +17,9 @@ check_settings() {
     ((${#copies[@]} == 0)) || return 0
     for node in "${members[@]}"; do
         if has_database "$node" && [[ ${reported[$node,python]:-} ]]; then
-            obstacles+=("No node of $1 has a valid patroni.dynamic.json, so the dynamic settings go back to those in etcd's backup.
-  If you have a newer copy, put it into ${patroni_data_dir[$node]} on ${patroni_host[$node]}.")
+            # A cluster without dynamic settings never writes the file.
+            warn "No node of $1 has a valid patroni.dynamic.json, so any dynamic settings go back to those in etcd's backup." \
+                "If you have a newer copy, put it into ${patroni_data_dir[$node]} on ${patroni_host[$node]}."
             return
         fi
     done

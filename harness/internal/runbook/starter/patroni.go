@@ -86,7 +86,11 @@ func pythonCommand(node layout.PatroniNode) string {
 // patronictl would wait for etcd without a limit.
 func listCommand(node layout.PatroniNode) string {
 	dir, program := path.Split(node.Program)
-	command := []string{"runuser", "-u", node.User, "--", "timeout", "30", dir + strings.Replace(program, "patroni", "patronictl", 1)}
+	user := node.RunsAs
+	if node.Image != "" { // the host need not have the container's user
+		user = node.User
+	}
+	command := []string{"runuser", "-u", user, "--", "timeout", "30", dir + strings.Replace(program, "patroni", "patronictl", 1)}
 	if node.SettingsPath != "" {
 		command = append(command, "-c", node.SettingsPath)
 	}

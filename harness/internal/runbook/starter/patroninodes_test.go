@@ -111,7 +111,7 @@ func TestPatronisDynamicSettingsNeverGoBackSilently(t *testing.T) {
 		`has_settings c '{"pause":false,"ttl":"30"}'; check_patroni`:                              "^The script stops",
 		`has_settings 'c p q' '{"pause":  "on"}'; check_patroni; recover_patroni`:                 `^asked for resume\n.*config {"pause":false}`,
 		`echo '{"ttl":30,"synchronous_mode":true}' >etcd/config; recover_patroni`:                 "the backup has others: synchronous_mode\\.",
-		`has_settings 'c p q' '{'; echo '{"ttl":9}' >etcd/config; check_patroni; recover_patroni`: `go back .*asked for anyway.*config {"ttl":9}`,
+		`has_settings 'c p q' '{'; echo '{"ttl":9}' >etcd/config; check_patroni; recover_patroni`: `^WARNING: [^\n]*go back [^\n]*\nThe script stops.*config {"ttl":9}`,
 	})
 }
 
@@ -123,6 +123,7 @@ func TestAStandbyClusterStartsUnderItsFormerLeader(t *testing.T) {
 	expectOnNodes(t, map[string]string{
 		standby + "follows q main; recover_patroni":                                                                 startsUnder("q"),
 		standby + "follows q main; follows p main; check_patroni":                                                   "former leader is not known.*no standby leader was chosen\nexit status 1$",
+		standby + "follows q main; echo masked >q/load-state; check_patroni":                                        "no standby leader was chosen\nexit status 1$",
 		standby + "types p; check_patroni &>/dev/null; recover_patroni":                                             startsUnder("p"),
 		`has_settings 'c p q' '{"standby_cluster":{"restore_command":"x"}}'; has_demoted_itself p; recover_patroni`: startsUnder("p"),
 		`has_settings 'c p q' '{"standby_cluster":{"host":""}}'; recover_patroni`:                                   promotes("c"),
@@ -140,7 +141,15 @@ func TestPatronisObstaclesAreFoundBeforeAnythingStops(t *testing.T) {
 		snapshot + "$(od -An -tu8 q/pg/global/pg_control) >db; check_patroni":      "^The script stops",
 		"echo masked >q/load-state; check_patroni; types p; recover_patroni":       "q: the unit patroni.service is" + asks + ".*" + promotes("p"),
 		"echo not-found >q/load-state; is_empty q; check_patroni; recover_patroni": "q: PostgreSQL has no data.*asked for fenced\n" + promotes("c"),
+		"echo not-found >q/load-state; check_patroni; list_problems":               "^PROBLEM: q: PostgreSQL runs, but there is no unit",
 		"echo none >q/pythons; check_patroni; recover_patroni":                     "q has no Python" + asks + "[^\n]*\nerror: q has no Python",
+	})
+}
+
+func TestANodesSettingsCannotNameACommand(t *testing.T) {
+	const python = `; check_patroni &>/dev/null; echo "${reported[/db/shop/members/q,python]}"`
+	expectOnNodes(t, map[string]string{
+		`has_settings q '{"standby_cluster":{"host":"a\npython other"}}'; types c` + python: "^runuser [^\n]*python3\n$",
 	})
 }
 
@@ -155,7 +164,7 @@ func TestANodesOwnPythonIsFound(t *testing.T) {
 }
 
 func TestAFailureNamesTheNodesThatAreLeftStopped(t *testing.T) {
-	const prepare = "sockets=none; rm() { [[ $1 == -rf ]] || command rm \"$@\"; }; reach_patroni; "
+	const prepare = "sockets=none; name_stopped_services() { :; }; rm() { [[ $1 == -rf ]] || command rm \"$@\"; }; reach_patroni; "
 	expectOnNodes(t, map[string]string{
 		prepare + "unfinished=Failed.; on_nodes stop_node; at_exit":                                `\nLeft stopped on c \(c\): Patroni and PostgreSQL.\nLeft stopped on p .*on q `,
 		prepare + "unfinished=Failed.; rm q/proc/7/comm; at_exit":                                  `again.\nLeft stopped on q \(q\): PostgreSQL.\n$`,

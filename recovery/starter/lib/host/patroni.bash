@@ -13,13 +13,19 @@ unit_property() { systemctl show -p "$1" "$unit" | cut -d = -f 2-; }
 inspect_node() {
     local copy=$directory/patroni.dynamic.json
     tell unit_state "$(unit_property LoadState)"
+    report_stopped
     report_system_id
     tell upstream "$(print_former_upstream)"
     find_python
     tell python "$python"
     [[ $python ]] || return 0
     tell copy_time "$(date -u -r "$copy" '+%F %T UTC' 2>/dev/null)"
-    read_json copy "$(cat "$copy" 2>/dev/null)"
+    read_json copy "$(eval "$(print_runuser)"' cat "$copy"' 2>/dev/null </dev/null)" # it may be a link
+}
+
+# print_runuser prints the words that run a command as Patroni's user.
+print_runuser() {
+    if [[ $list =~ ^runuser\ -u\ [^\ ]+\ --\  ]]; then echo "${BASH_REMATCH[0]}"; fi
 }
 
 # The system identifier is the first field of ControlFileData, in PostgreSQL's pg_control.h.
@@ -38,8 +44,8 @@ find_python() {
 
 # list_pythons prints commands. They run as Patroni's user, who may be able to change a virtualenv.
 list_pythons() {
-    local program programs=() as_user='' interpreter
-    if [[ $list =~ ^runuser\ -u\ [^\ ]+\ --\  ]]; then as_user=${BASH_REMATCH[0]}; fi
+    local program programs=() as_user interpreter
+    as_user=$(print_runuser)
     if [[ $list =~ (/[^\ \']*/patronictl[^\ \']*) ]]; then programs+=("${BASH_REMATCH[1]}"); fi
     if [[ $(unit_property ExecStart) =~ path=([^\ ]+) ]]; then programs+=("${BASH_REMATCH[1]}"); fi
     {
@@ -60,11 +66,16 @@ run_python() (
     eval "$python"' -I -S -c "$@"'
 )
 
-# read_json KIND TEXT reports what patroni.py finds in the text, and leaves that in report.
+# read_json KIND TEXT reports what patroni.py finds in the text, and leaves that in report. Patroni's user may control that output,
+# so it cannot set the other keys, such as python.
 read_json() {
     local line
     report=$(run_python "$json_reader" "$1" <<<"$2") || die "'$python' cannot read Patroni's JSON"
-    while read -r line; do tell "$line"; done <<<"$report"
+    while read -r line; do
+        case ${line%% *} in
+            copy_* | restored_* | state | role | position | timeline | priority | may_lead) tell "$line" ;;
+        esac
+    done <<<"$report"
 }
 
 read_restored_settings() { [[ -z $python ]] || read_json restored "$input"; }

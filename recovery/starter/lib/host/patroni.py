@@ -75,7 +75,7 @@ def main(kind):
     else:
         prefix, facts = kind + "_", describe_settings(document)
     for key, value in facts.items():
-        print(prefix + key, "" if value is None or value is False else value)
+        print(prefix + key, "" if value is None or value is False else str(value).replace("\n", " "))
 
 
 main(sys.argv[1])

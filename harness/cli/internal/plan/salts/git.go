@@ -9,9 +9,15 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/cli/internal/plan/repository"
+	"github.com/etcd-firedrill/firedrill/harness/internal/password"
+	"github.com/etcd-firedrill/firedrill/harness/internal/system/wholefile"
 )
 
-var errUncommitted = errors.New("not all of them are committed")
+var (
+	errUncommitted = errors.New("not all of them are committed")
+	// A submodule may have fewer readers than the plan and its salt.
+	errInSubmodule = errors.New("one of those with a password is in a submodule")
+)
 
 // CheckCommitted returns nil if the last commit of a plan's repository has the plan and these files as they are now. Its error
 // completes a sentence about them, and may be repository.ErrNoGit.
@@ -20,7 +26,7 @@ var errUncommitted = errors.New("not all of them are committed")
 // A file in a submodule is compared with the commit of that submodule which the last commit names.
 func CheckCommitted(ctx context.Context, plan string, files []string) error {
 	err := compareWithCommit(ctx, append([]string{plan}, files...))
-	if err == nil || errors.Is(err, repository.ErrNoGit) {
+	if err == nil || errors.Is(err, repository.ErrNoGit) || errors.Is(err, errInSubmodule) {
 		return err
 	}
 	return errUncommitted // also without a repository, or without a commit
@@ -83,10 +89,19 @@ func objectsOfCommit(ctx context.Context, root, commit string, paths []string) (
 			if err != nil {
 				return nil, err
 			}
+			if slices.ContainsFunc(paths, func(file string) bool { return inner[file] != "" && mayHavePassword(file) }) {
+				return nil, errInSubmodule
+			}
 			maps.Copy(objects, inner)
 		}
 	}
 	return objects, nil
+}
+
+func mayHavePassword(path string) bool {
+	content, err := wholefile.Read(path)
+	text := string(content)
+	return err != nil || password.Mask(text) != text || len(password.SecretLines(path, text)) > 0
 }
 
 func containsAny(dir string, paths []string) bool {

@@ -25,7 +25,8 @@ func TestAFileInASubmoduleIsCommittedIfThePlansCommitHasIt(t *testing.T) {
 		"echo 2 >sub/file; commit sub":           false, // the plan's commit has the earlier one
 		"echo 2 >sub/file; commit sub; commit .": true,
 		"echo 2 >sub/other; commit sub":          true,
-		"rm -rf sub/inner/.git":                  false,
+		"echo PASSWORD=made-up-7 >sub/file; commit sub; commit .": false,
+		"rm -rf sub/inner/.git":                                   false,
 	} {
 		dir := t.TempDir()
 		script := exec.CommandContext(t.Context(), "sh", "-ec", prepare+change)

@@ -30,6 +30,7 @@ systemctl() {
 
 # The file "pythons" of a host has the pattern of the only programs that it can run. The probe starts no Python, to save time.
 runuser() {
+    if [[ $4 == cat ]]; then "${@:4}"; return; fi
     [[ ! -f $root/$node_host/pythons ]] || grep -qf "$root/$node_host/pythons" <<<"$4" || return 127
     if [[ $8 == *'print("works")' ]]; then echo works; else "$real_python" "${@:5}"; fi
 }
