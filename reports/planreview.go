@@ -22,15 +22,15 @@ type PlanFlag struct {
 	Value string `json:"value,omitempty"` // absent: it is a switch
 }
 
-// PlanWarning is a problem that a drill will probably meet.
+// PlanWarning is a problem of the setup that would stop a drill, or change what it tests.
 type PlanWarning struct {
-	Kind    string     `json:"kind"`    // engine, misplaced, etcd-version, etcd-unknown, cluster-flag, ansible, etcd-command, program, terminal, endless or mark
+	Kind    string     `json:"kind"`    // such as engine, obstacle, cluster-flag, image or mark
 	Problem string     `json:"problem"` // the beginning of a sentence, which the items complete
 	Items   []PlanItem `json:"items"`
 	Hint    string     `json:"hint,omitempty"`
 }
 
-// PlanItem is a program, a command, a flag or a message that a warning names.
+// PlanItem is a file, an image, a flag or a message that a warning names.
 type PlanItem struct {
 	Name   string   `json:"name"`
 	Places []string `json:"places,omitempty"` // as in "restore.sh:12"

@@ -143,15 +143,6 @@ func TestADryRunHasTheTitlesOfTheResults(t *testing.T) {
 	p.call("test --dry-run --verbose", exitHeld, "data-lost with backup-damaged", "data-lost, second time", "member-lost (m2 is lost)")
 }
 
-func TestADryRunReadsEachStarterRunbookToItsEnd(t *testing.T) {
-	p := newPlanApp(t)
-	p.call("init full --cluster systemd", exitHeld)
-	p.call("test data-lost quorum-lost member-corrupt quota-exceeded --replacement prepared --plan full/firedrill.yaml --dry-run", exitHeld)
-	if got := p.stdout.String(); strings.Contains(got, "not checked: the commands in") || strings.Count(got, " 0 warnings") != 1 {
-		t.Errorf("want four scripts that are read without a warning, but got:\n%s", got)
-	}
-}
-
 func TestAGameDayNextToAPlanUsesItsCluster(t *testing.T) {
 	p := newPlanApp(t)
 	for _, line := range []string{"gameday quorum-lost", "gameday --surprise", "gameday etcd-partition-minority", "gameday etcd-snapshot-restore"} {

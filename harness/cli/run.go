@@ -95,7 +95,7 @@ func (a *app) runCommand(o *runOptions) *cobra.Command {
 	f.BoolVar(&o.drill.Twice, "twice", false, "if a drill passes, run it a second time on the recovered hosts; requires --cluster")
 	f.IntVar(&o.parallel, "parallel", 1, "run `n` drills at a time")
 	f.Var(&o.shard, "shard", "split the drills among N machines, and run part K here; the command \"report merge\" combines the results")
-	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn about programs and flags that the hosts lack, without starting a drill")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the drills and their checks, and warn about whatever would stop them from starting, without starting a drill")
 
 	flagGroup(c, "Recovery")
 	o.runbook.flags(f)

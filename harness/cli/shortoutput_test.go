@@ -13,10 +13,10 @@ func TestThePlansDryRunFitsAScreen(t *testing.T) {
 		t.Errorf("want at most %d lines, got:\n%s", screenRows, got)
 	}
 
-	writeInput(t, "runbooks/replace-member.sh", "#!/bin/bash\nssh m1 etcdctl member lisst\n") // three disasters share it
+	writeInput(t, "runbooks/cluster.yaml", "auth: password\n") // all disasters share its warning
 	writeInput(t, "runbooks/old.txt", "unused")
 	p.edit("rto: 5m", "rto: 5m\nexclude: [runbooks/old.txt]")
-	p.call("test --dry-run", exitHeld, "lisst", "1 warning;", "runbooks/restore.sh: not copied: old.txt")
+	p.call("test --dry-run", exitHeld, "does not read runbooks/cluster.yaml", "1 warning;", "runbooks/restore.sh: not copied: old.txt")
 	p.call("test data-lost --dry-run", exitHeld, "data-lost with backup-damaged")
 }
 

@@ -5,11 +5,10 @@ package container
 import (
 	"archive/tar"
 	"context"
-	"embed"
+	_ "embed"
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -21,12 +20,12 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 )
 
-// programLists has the programs of each role's image. fixtures/debian/programs.sh writes them.
+// hostPrograms lists the programs of the hosts' image. fixtures/debian/programs.sh writes it.
 //
-//go:embed dockerfiles/*.programs
-var programLists embed.FS
+//go:embed dockerfiles/host.programs
+var hostPrograms string
 
-// inspectTimeout bounds each command of a dry run. Ansible's syntax check of a large project takes longest.
+// inspectTimeout bounds each command of a dry run.
 const inspectTimeout = 2 * time.Minute
 
 var _ realhost.Inspector = Options{}
@@ -39,10 +38,10 @@ func (o Options) Inspect(ctx context.Context, of *layout.Cluster, look func(real
 		r.engine = e
 		defer e.close()
 	}
-	images := realhost.Images{Host: r.inspect(ctx, "host", of), Workstation: r.inspect(ctx, "workstation", of)}
+	images := realhost.Images{Host: r.inspectHost(ctx, of)}
 	runEtcd := r.inspectEtcd(ctx, images.Host, of)
-	images.Etcd = func(ctx context.Context, argv ...string) (string, error) { return runEtcd(ctx, nil, argv...) }
-	images.EtcdWithConfig = func(ctx context.Context, config []byte) (string, error) { return runEtcd(ctx, config, "etcd") }
+	images.Etcd = func(ctx context.Context, args ...string) (string, error) { return runEtcd(ctx, nil, args...) }
+	images.EtcdWithConfig = func(ctx context.Context, config []byte) (string, error) { return runEtcd(ctx, config) }
 	images.EtcdIsChosen = o.choosesEtcd()
 	images.Has = func(ctx context.Context, name string) bool {
 		_, has := r.present(ctx, name)
@@ -61,15 +60,9 @@ func (r *Runtime) present(ctx context.Context, ref string) (image client.ImageIn
 	return image, err == nil
 }
 
-// inspect describes the image for a role. If imagesOf has not built that image yet, it falls back to the base image.
-func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) realhost.Image {
-	build, buildDir := r.buildHost, of.BuildDir
-	if role == "workstation" {
-		build = r.buildWorkstation
-		buildDir = of.Workstation.BuildDir
-	}
-	list, _ := programLists.ReadFile("dockerfiles/" + role + ".programs") // a test checks that the embedded files exist
-	_, names, _ := strings.Cut(string(list), "\n\n")
+// inspectHost describes the hosts' image. If imagesOf has not built that image yet, it falls back to the base image.
+func (r *Runtime) inspectHost(ctx context.Context, of *layout.Cluster) realhost.Image {
+	_, names, _ := strings.Cut(hostPrograms, "\n\n")
 	image := realhost.Image{Programs: strings.Fields(names)}
 	if of.S3 != nil {
 		image.Programs = append(image.Programs, s3Clients...)
@@ -77,25 +70,16 @@ func (r *Runtime) inspect(ctx context.Context, role string, of *layout.Cluster) 
 	if of.HasStarterJob() {
 		image.Programs = append(image.Programs, "age", "age-keygen")
 	}
-	if role != "workstation" && of.PatroniVersion() != "" {
+	if of.PatroniVersion() != "" {
 		image.Programs = append(image.Programs, "patroni", "patronictl", "psql", "pg_isready", "pg_dump", "pg_basebackup", layout.PatroniCommand)
 	}
-	if buildDir != "" {
-		image.Unseen = filepath.Join(filepath.Base(buildDir), "Dockerfile")
-	}
-	ref := r.baseName(ctx)
-	base, ok := r.present(ctx, ref)
+	base, ok := r.present(ctx, r.baseName(ctx))
 	if !ok {
-		if ref != DefaultBaseImage {
-			image.Unseen = strings.TrimSuffix("the base image or "+image.Unseen, " or ")
-		}
 		return image
 	}
-	tag, err := build(ctx, base.ID, of)
-	if err == nil {
-		image.Built = true
-		image.Unseen = ""
-	} else {
+	tag, err := r.buildHost(ctx, base.ID, of)
+	image.Built = err == nil
+	if !image.Built {
 		tag = base.ID
 	}
 	image.Run = func(ctx context.Context, c realhost.Command) (string, int, error) { return r.engine.runIn(ctx, tag, c) }

@@ -24,8 +24,8 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 )
 
-// etcdRunner runs one of etcd's programs: see realhost.Images.Etcd. Unless config is nil, it adds that as --config-file.
-type etcdRunner = func(ctx context.Context, config []byte, argv ...string) (string, error)
+// etcdRunner runs etcd: see realhost.Images.Etcd. Unless config is nil, it adds that as --config-file.
+type etcdRunner = func(ctx context.Context, config []byte, args ...string) (string, error)
 
 // installsEtcd matches a Dockerfile that may install etcd: by a package, a release, an image or a copy.
 var installsEtcd = lazyregexp.New(`(?m)^[^#\n]*(etcd-(server|v|\$|io)|/etcd[:@]|bin/etcd\b[^-.]|(COPY|ADD)( --\S+)* etcd[* ])`)
@@ -36,8 +36,8 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 		if _, err := os.Stat(r.opt.EtcdBin + "/etcd"); err != nil && r.opt.EtcdVersion != "" {
 			return unavailable(fmt.Errorf("etcd %s is not downloaded yet", r.opt.EtcdVersion))
 		}
-		return func(ctx context.Context, config []byte, argv ...string) (string, error) {
-			return runHere(ctx, r.opt.EtcdBin+"/"+argv[0], config, argv)
+		return func(ctx context.Context, config []byte, args ...string) (string, error) {
+			return runHere(ctx, r.opt.EtcdBin+"/etcd", config, args)
 		}
 	}
 	if r.opt.EtcdVersion != "" {
@@ -61,21 +61,21 @@ func (r *Runtime) inspectEtcd(ctx context.Context, host realhost.Image, of *layo
 }
 
 // runOurs runs the built-in etcd. That cannot change while this process lives, so all dry runs share its answers.
-var runOurs = cacheOutput(func(ctx context.Context, config []byte, argv ...string) (string, error) {
-	return runHere(ctx, ownExecutable, config, argv)
+var runOurs = cacheOutput(func(ctx context.Context, config []byte, args ...string) (string, error) {
+	return runHere(ctx, ownExecutable, config, args)
 })
 
 // cacheOutput returns a runner that remembers the output of each command and configuration file, whatever its exit
 // status. It does not remember a command that could not start or was killed.
 func cacheOutput(run etcdRunner) etcdRunner {
 	var outputs sync.Map // by command line and configuration
-	return func(ctx context.Context, config []byte, argv ...string) (string, error) {
-		key := [3]any{strings.Join(argv, "\x00"), config != nil, string(config)}
+	return func(ctx context.Context, config []byte, args ...string) (string, error) {
+		key := [3]any{strings.Join(args, "\x00"), config != nil, string(config)}
 		if output, ok := outputs.Load(key); ok {
 			return output.(string), nil
 		}
 
-		output, err := run(ctx, config, argv...)
+		output, err := run(ctx, config, args...)
 		if err == nil {
 			outputs.Store(key, output)
 		}
@@ -87,12 +87,12 @@ func unavailable(err error) etcdRunner {
 	return func(context.Context, []byte, ...string) (string, error) { return "", err }
 }
 
-// runHere runs a program on this machine, without the user's ETCD_ and ETCDCTL_ variables. argv begins with its name.
-func runHere(ctx context.Context, program string, config []byte, argv []string) (string, error) {
+// runHere runs a program as etcd on this machine, without the user's ETCD_ variables.
+func runHere(ctx context.Context, program string, config []byte, args []string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, program)
-	command.Args = argv
+	command.Args = append([]string{"etcd"}, args...)
 	if config != nil {
 		command.Args = append(command.Args, "--config-file=/dev/stdin")
 		command.Stdin = bytes.NewReader(config)
@@ -122,34 +122,30 @@ func commandWithConfig(argv []string, config []byte) realhost.Command {
 	return realhost.Command{Argv: append(argv, "--config-file="+path.Join(dir, name)), Dir: dir, Files: write}
 }
 
-// etcdOfImage runs the programs of an image of etcd, which may have no shell.
+// etcdOfImage runs the etcd of an image, which may have no shell.
 func (r *Runtime) etcdOfImage(ctx context.Context, ref string) etcdRunner {
 	image, ok := r.present(ctx, ref)
 	if !ok {
 		return unavailable(fmt.Errorf("the image %s is not pulled yet", ref))
 	}
-	paths := map[string]string{}
+	var program string
 	err := r.engine.withContainer(ctx, image.ID, []string{agentPath}, func(id string) (err error) {
-		for _, name := range etcdPrograms {
-			if paths[name], err = r.engine.lookPath(ctx, id, etcdDirs(image), name); err != nil {
-				return err
-			}
-		}
-		return nil
+		program, err = r.engine.lookPath(ctx, id, etcdDirs(image), "etcd")
+		return err
 	})
+	if err == nil && program == "" {
+		err = fmt.Errorf("etcd in the image %s: %w", ref, fs.ErrNotExist)
+	}
 	if err != nil {
 		return unavailable(err)
 	}
-	return func(ctx context.Context, config []byte, argv ...string) (string, error) {
-		if paths[argv[0]] == "" {
-			return "", fmt.Errorf("%s in the image %s: %w", argv[0], ref, fs.ErrNotExist)
-		}
-		output, _, err := r.engine.runIn(ctx, image.ID, commandWithConfig(append([]string{paths[argv[0]]}, argv[1:]...), config), confineProbe)
+	return func(ctx context.Context, config []byte, args ...string) (string, error) {
+		output, _, err := r.engine.runIn(ctx, image.ID, commandWithConfig(append([]string{program}, args...), config), confineProbe)
 		return output, err
 	}
 }
 
-// etcdOfHost runs the programs of the host image. It returns nil if that has no etcd.
+// etcdOfHost runs the etcd of the host image. It returns nil if that has none.
 func etcdOfHost(ctx context.Context, host realhost.Image, of *layout.Cluster) etcdRunner {
 	if host.Run == nil {
 		return nil
@@ -158,16 +154,16 @@ func etcdOfHost(ctx context.Context, host realhost.Image, of *layout.Cluster) et
 	for _, m := range of.Members {
 		dirs = append(dirs, path.Dir(m.Program))
 	}
-	shell := []string{"/bin/sh", "-c", `PATH=$0:$PATH; export ` + realhost.EtcdArchVariable + `; exec "$@"`, strings.Join(dirs, ":")}
-	run := func(ctx context.Context, config []byte, argv ...string) (string, error) {
+	shell := []string{"/bin/sh", "-c", `PATH=$0:$PATH; export ` + realhost.EtcdArchVariable + `; exec etcd "$@"`, strings.Join(dirs, ":")}
+	run := func(ctx context.Context, config []byte, args ...string) (string, error) {
 		const notFound = 127
-		output, code, err := host.Run(ctx, commandWithConfig(slices.Concat(shell, argv), config))
+		output, code, err := host.Run(ctx, commandWithConfig(slices.Concat(shell, args), config))
 		if code == notFound {
 			err = fs.ErrNotExist
 		}
 		return output, err
 	}
-	if _, err := run(ctx, nil, "etcd", "--version"); errors.Is(err, fs.ErrNotExist) {
+	if _, err := run(ctx, nil, "--version"); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	return run

@@ -33,7 +33,7 @@ func TestEachQuestionToEtcdIsAskedOnce(t *testing.T) {
 		{name: "the first command again", flag: "--help", want: "run 2"},
 	} {
 		failure = step.failure
-		got, err := run(t.Context(), step.config, "etcd", step.flag)
+		got, err := run(t.Context(), step.config, step.flag)
 		if got != step.want || !errors.Is(err, step.failure) {
 			t.Errorf("%s: got %q and the error %v, want %q and %v", step.name, got, err, step.want, step.failure)
 		}

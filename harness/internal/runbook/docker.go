@@ -1,7 +1,6 @@
 package runbook
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
@@ -22,7 +21,7 @@ func (r *Runbook) UseDocker(c *layout.Cluster) {
 	found := r.Kind.calls(start, c)
 	found.UseDocker(c)
 	code := r.Kind.code(r.Source)
-	if slices.Contains(found.Unread, r.Name) && runsContainer.MatchString(code) {
+	if found.IsUnread && runsContainer.MatchString(code) {
 		c.UseDocker()
 	}
 	if c.Dockerd != nil {

@@ -41,17 +41,11 @@ func (r *Runbook) IsForReading() bool {
 	return isPage
 }
 
-// Preview holds the messages and checks of a dry run that depend on the kind of runbook.
+// Preview holds the parts of a dry run that depend on the kind of runbook.
 type Preview struct {
-	Runs        string    // what runs where, as in "a script on m1"
-	Page        page.Page // the parsed blocks of a Markdown runbook
-	Proposes    bool      // the dry run ends by proposing the flags that the runbook still needs
-	SyntaxCheck []string  // the command that checks the runbook's syntax in the workstation's image, if any
-	RunsOnce    string    // a program such as watch, whose command the drill runs only once, without a terminal
-
-	// The hints for a command that needs a terminal, never exits, or is installed only on the hosts. "" selects the default
-	// hint.
-	TerminalHint, EndlessHint, HostsHint string
+	Runs     string    // what runs where, as in "a script on m1"
+	Page     page.Page // the parsed blocks of a Markdown runbook
+	Proposes bool      // the dry run ends by proposing the flags that the runbook still needs
 }
 
 // Preview returns the part of a dry run that depends on the kind of runbook.
@@ -66,6 +60,13 @@ func (r *Runbook) ProposedCalls(c *layout.Cluster) calls.Found {
 	return calls.OfPage(r.start(), c, r.Preview().Page.Proposed)
 }
 
+// ProposedCallsIn is like ProposedCalls with another --workdir, so that a dry run can test a directory before it proposes it.
+func (r *Runbook) ProposedCallsIn(c *layout.Cluster, workdir string) calls.Found {
+	other := *r
+	other.Workdir = workdir
+	return other.ProposedCalls(c)
+}
+
 func (r *Runbook) start() calls.Start {
 	return calls.Start{
 		Files: r.Files, Dir: Dir, Name: r.Name, Installed: r.Installed, Workdir: r.Workdir,
@@ -73,8 +74,6 @@ func (r *Runbook) start() calls.Start {
 		Destinations: []string{VictimAddress, SurvivorAddress, Replacement, ReplacementAddress},
 	}
 }
-
-const useOn = "these programs are installed only on the hosts: use ssh, or pass --on HOST or --on each"
 
 // refusePageOptions returns an error if any option is set that applies only to Markdown runbooks.
 func (r *Runbook) refusePageOptions() error {

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/system/userdir"
 	"github.com/etcd-firedrill/firedrill/harness/text/hint"
@@ -49,28 +48,12 @@ func (r *Runbook) locate(c *layout.Cluster) (err error) {
 // reachesOtherMachines matches the programs and libraries by which a script works on other machines.
 var reachesOtherMachines = lazyregexp.New(`(?i)ssh|\b(scp|rsync|ansible|paramiko|fabric)\b`)
 
-// IsLocalScript reports whether the runbook is a script that logs in to no other machine.
-func (r *Runbook) IsLocalScript() bool {
-	_, isScript := r.Kind.(*Script)
-	return isScript && r.IsLocal()
-}
-
 // IsLocal reports whether neither the runbook nor a script that it calls logs in to another machine.
 func (r *Runbook) IsLocal() bool {
 	logsIn := func(called CalledScript) bool {
 		return reachesOtherMachines.MatchString(new(Script).code(called.Source))
 	}
 	return !reachesOtherMachines.MatchString(r.Kind.code(r.Source)) && !slices.ContainsFunc(r.Scripts, logsIn)
-}
-
-// InstalledOn returns the names of the hosts that have the runbook's own file among their files.
-func (r *Runbook) InstalledOn(c *layout.Cluster) (hostnames []string) {
-	for _, m := range c.Hosts() {
-		if slices.ContainsFunc(m.Files, func(f layout.File) bool { return r.isOwnFile(c, f) }) {
-			hostnames = append(hostnames, m.Hostname)
-		}
-	}
-	return hostnames
 }
 
 func (r *Runbook) isOwnFile(c *layout.Cluster, f layout.File) bool {
@@ -175,19 +158,4 @@ func (r *Runbook) command() string {
 		return "./" + r.Name
 	}
 	return cmp.Or(r.Installed, path.Join(Dir, r.Name))
-}
-
-// CallsWith is like ProposedCalls with different values of --on and --workdir, so that a dry run can test values before
-// suggesting them. An empty value keeps the current option.
-func (r *Runbook) CallsWith(c *layout.Cluster, on, workdir string) calls.Found {
-	other := *r
-	other.Options.On = cmp.Or(on, r.Options.On)
-	other.Options.Workdir = cmp.Or(workdir, r.Options.Workdir)
-	if err := other.locate(c); err != nil {
-		return calls.Found{}
-	}
-	if _, isPage := r.Kind.(*Page); isPage {
-		return other.ProposedCalls(c)
-	}
-	return other.Calls(c)
 }

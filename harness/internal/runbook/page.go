@@ -96,11 +96,5 @@ func (p *Page) preview(*Runbook) Preview {
 	if places != nil {
 		runs += " on " + words.And(places)
 	}
-	return Preview{
-		Runs: runs, Page: p.Parsed, Proposes: true, RunsOnce: "watch",
-
-		TerminalHint: "to replace line N of a block, put <!-- firedrill: line=N run: sed -i … --> before the block",
-		EndlessHint:  "the drill skips lines that only watch output; to skip another line, use <!-- firedrill: line=N skip -->",
-		HostsHint:    useOn,
-	}
+	return Preview{Runs: runs, Page: p.Parsed, Proposes: true}
 }

@@ -36,6 +36,6 @@ func (*Playbook) calls(start calls.Start, c *layout.Cluster) calls.Found {
 	return calls.OfPlaybook(start, c)
 }
 
-func (p *Playbook) preview(*Runbook) Preview {
-	return Preview{Runs: "a playbook on the workstation", SyntaxCheck: []string{p.Argv[0], p.Argv[1], "--syntax-check"}}
+func (*Playbook) preview(*Runbook) Preview {
+	return Preview{Runs: "a playbook on the workstation"}
 }

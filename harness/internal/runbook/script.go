@@ -51,7 +51,7 @@ func (s *Script) calls(start calls.Start, c *layout.Cluster) calls.Found {
 }
 
 func (*Script) preview(r *Runbook) Preview {
-	return Preview{Runs: "a script on " + machineName(r.Options.On), HostsHint: useOn}
+	return Preview{Runs: "a script on " + machineName(r.Options.On)}
 }
 
 // RunsBy reports whether the script's interpreter has one of these names.

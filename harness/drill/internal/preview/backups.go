@@ -2,7 +2,6 @@ package preview
 
 import (
 	"bytes"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -11,54 +10,32 @@ import (
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
-	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
 // datedBackup matches the path of a backup with a date in its name, such as an example in a Markdown runbook.
 var datedBackup = lazyregexp.New(`^/[\w./:-]*20\d\d[-_]?[01]\d[-_]?[0-3]\d[\w./:-]*\.(db|snap|snapshot|gz|tgz|xz|zst|zip|tar)$`)
 
-// checkBackupPaths warns of the backups that the runbook or its options name, and that the drill will not have.
-func (r *review) checkBackupPaths() {
+// backupFlags proposes to replace each backup that a Markdown runbook restores, and that the drill will not have.
+func (r *review) backupFlags() (flags []reports.PlanFlag) {
 	rb := r.runbook
-	w := reports.PlanWarning{Kind: "backup", Problem: "the drill will have no backup at"}
-	var seen []string
-
-	texts := rb.Options.Texts()
-	for _, option := range slices.Sorted(maps.Keys(texts)) {
-		for _, text := range texts[option] {
-			if file := text[strings.LastIndex(text, "=")+1:]; r.isMissingBackup(file) {
-				w.Hint = "replace the path with " + runbook.Backup + ", which expands to the newest backup"
-				r.warn(w, file, "--"+option)
-				seen = append(seen, file)
-			}
-		}
-	}
-
-	found := rb.CallsWith(r.cluster, "", "")
+	found := rb.ProposedCalls(r.cluster)
+	seen := map[string]bool{}
 	for _, c := range found.Calls {
-		at := slices.IndexFunc(c.Argv, r.isMissingBackup)
-		if at < 0 || c.Image != "" || shellscan.Lookup(c.Argv).UsesDocker() {
-			continue // a container has other paths
-		}
-		file := c.Argv[at]
 		call := shellscan.Lookup(c.Argv)
-		if call.Subcommand == "snapshot save" {
-			seen = append(seen, file)
-		}
-		if !call.Is(shellscan.RestoresSnapshot) || slices.Contains(seen, file) || found.Installs[path.Base(file)] != nil {
+		at := slices.IndexFunc(c.Argv, r.isMissingBackup)
+		if at < 0 || call.UsesDocker() { // a container has other paths
 			continue
 		}
 
-		w.Hint = "make the runbook read the path from --arg or --env, and pass " + runbook.Backup + " for the newest backup"
-		if r.kind.Proposes && strings.Contains(rb.Source, file) {
-			set := reports.PlanFlag{Name: "set", Value: file + "=" + runbook.Backup}
-			w.Hint = "pass --set " + words.Quote(set.Value)
-			r.proposed = append(r.proposed, set)
+		file := c.Argv[at]
+		isCreated := call.Subcommand == "snapshot save" || found.Installs[path.Base(file)] != nil
+		if call.Is(shellscan.RestoresSnapshot) && !isCreated && !seen[file] && strings.Contains(rb.Source, file) {
+			flags = append(flags, reports.PlanFlag{Name: "set", Value: file + "=" + runbook.Backup})
 		}
-		r.warn(w, file, c.Place("restore"))
-		seen = append(seen, file)
+		seen[file] = seen[file] || isCreated || call.Is(shellscan.RestoresSnapshot)
 	}
+	return flags
 }
 
 // isMissingBackup reports whether file names a backup that will not exist in the drill. That is a path with a date in it, or

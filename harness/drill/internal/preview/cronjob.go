@@ -7,15 +7,12 @@ import (
 	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/kube/podimage"
-	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/jobmanifest"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
 
-// checkCronJob describes the containers of a CronJob, and warns of the images and the programs that they will lack.
+// checkCronJob describes the containers of a CronJob, and warns of the images that are missing.
 func (r *review) checkCronJob(ctx context.Context) {
 	if r.cluster.Job == nil || r.cluster.Job.InKubernetes == nil {
 		return
@@ -28,11 +25,10 @@ func (r *review) checkCronJob(ctx context.Context) {
 		switch dir := r.cluster.ImageDirs.Of(c.Image); {
 		case r.cluster.GetsOurEtcd(c.Image, isMissing):
 			origin = "with the drill's etcd"
-			r.checkEtcdContainer(ctx, c)
 		case dir != "":
 			origin = "from " + dir
 		case isMissing:
-			r.warn(reports.PlanWarning{Kind: "program", Problem: "your Docker engine lacks the image",
+			r.warn(reports.PlanWarning{Kind: "image", Problem: "your Docker engine lacks the image",
 				Hint: realhost.HowToAddImage}, c.Image, c.Spec.At("image").Place())
 		}
 		lines = append(lines, fmt.Sprintf("%s runs %s %s", c.Name, c.Image, origin))
@@ -62,24 +58,4 @@ func (r *review) checkChanges(m jobmanifest.Manifests) []string {
 		r.warn(w, "AWS_ACCESS_KEY_ID", m.Pod().Place())
 	}
 	return []string{"the drill overrides " + words.And(others), "the drill adds entries to affinity, nodeSelector, env and volumes, and may add a toleration"}
-}
-
-// checkEtcdContainer checks the command of a container that has the drill's etcd.
-func (r *review) checkEtcdContainer(ctx context.Context, c jobmanifest.Container) {
-	if len(c.Words) == 0 {
-		return
-	}
-	command := layout.JobCommand{Env: c.Env}
-	command.Text, command.Place = c.Command()
-	if podimage.ContentsOfPulled(c.Image) == podimage.OnlyEtcd && c.Script != nil {
-		w := reports.PlanWarning{Kind: "program", Problem: "there is no shell in", Hint: "run etcdctl as the command of an init container, and the script in another image"}
-		r.warn(w, c.Image, command.Place)
-	}
-	if c.Script != nil {
-		source := c.Script.Source
-		command.Text = source.Text()
-		command.Place = fmt.Sprint(source.File, ":", source.LineInFile(1))
-	}
-	r.found = calls.OfJob(layout.Member{Job: &layout.HostJob{Commands: []layout.JobCommand{command}}}, r.cluster)
-	r.checkEtcdCommands(ctx)
 }

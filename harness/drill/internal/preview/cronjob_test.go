@@ -20,10 +20,8 @@ func TestACronJobGetsWarningsAboutItsImages(t *testing.T) {
 	withoutEngine(t)
 	const manifest = "backup/cronjob.yaml"
 	for name, c := range map[string]struct{ from, to, want string }{
-		"the sample":        {},
-		"a missing image":   {"backup-tools:latest", "other", "your Docker engine lacks the image example.org/other [backup/cronjob.yaml:29]"},
-		"a missing shell":   {"[etcdctl, snapshot,", "[sh, -c,", "there is no shell in etcd:v3.7.3 [backup/cronjob.yaml:17]"},
-		"a removed command": {"snapshot, save", "snapshot, status", "`etcdctl snapshot status`: use etcdutl [backup/cronjob.yaml:17]"},
+		"the sample":      {},
+		"a missing image": {"backup-tools:latest", "other", "your Docker engine lacks the image example.org/other [backup/cronjob.yaml:29]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			sample, dir := os.DirFS("../../../../fixtures/clusters/cronjob"), t.TempDir()

@@ -4,12 +4,9 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
-	"github.com/etcd-firedrill/firedrill/harness/internal/kube/podimage"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
@@ -44,24 +41,6 @@ func (r *review) summarizeDocker() {
 	}
 	if images := slices.DeleteFunc(slices.Clone(d.Images), isOwn); len(images) > 0 {
 		fact.Values = append(fact.Values, "other images: "+words.And(images))
-	}
-}
-
-// checkContainers finds the images that the hosts will not get, and the programs that etcd's image lacks.
-func (r *review) checkContainers(ctx context.Context) {
-	d := r.cluster.Dockerd
-	if d == nil {
-		return
-	}
-	for _, image := range r.found.Images {
-		r.checkDockerImage(ctx, image.Name, image.By.Place(image.By.Program(), path.Base(image.Name)))
-	}
-	for _, c := range r.found.Calls {
-		if !c.Ignored && r.getsStandIn(ctx, c.Image) && programName.MatchString(c.Program()) && !hasProgram(c.Image, c.Program()) {
-			w := reports.PlanWarning{Kind: "program", Problem: "etcd's image lacks",
-				Hint: "call etcdctl or etcdutl directly, pass variables with -e, and handle files on the host"}
-			r.warn(w, c.Program(), c.Place(c.Program()))
-		}
 	}
 }
 
@@ -121,11 +100,4 @@ func (r *review) checkDockerImage(ctx context.Context, name, place string) {
 	case slices.Contains(r.cluster.Dockerd.Images, name) && r.images.Lacks != nil && r.images.Lacks(ctx, name):
 		r.warn(reports.PlanWarning{Kind: "image", Problem: "your Docker engine lacks the image", Hint: realhost.HowToAddImage}, name, place)
 	}
-}
-
-// hasProgram reports whether an etcd image may contain a program. An image without a tag is assumed to be the latest version.
-func hasProgram(image, program string) bool {
-	contents := podimage.ContentsOf(image, func() string { return "3.6.0" })
-	return contents == podimage.UnknownPrograms || strings.HasPrefix(program, "etcd") ||
-		(contents == podimage.ShellAndCopy && (program == "sh" || program == "cp"))
 }

@@ -8,12 +8,8 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
-
-// otherTool maps each of etcd's tools to the other one, which may provide a missing subcommand.
-var otherTool = map[string]string{"etcdctl": "etcdutl", "etcdutl": "etcdctl"}
 
 // etcdVersionHint returns a hint on how to select the etcd version of the user's nodes, or "" if the drill already runs that
 // version.
@@ -54,7 +50,7 @@ func (r *review) checkSettings(ctx context.Context) {
 	for _, m := range r.cluster.Members {
 		for _, s := range m.Settings {
 			switch {
-			case len(r.etcd.Lacks(ctx, "etcd", []string{"--" + s.Name})) == 0:
+			case !r.etcd.LacksFlag(ctx, s.Name):
 			case strings.HasPrefix(s.Word, "-"):
 				r.warn(w, s.Word, s.Place)
 			case !seen[s.Word]:
@@ -66,37 +62,4 @@ func (r *review) checkSettings(ctx context.Context) {
 	if len(ignored) > 0 {
 		r.summarize("etcd ignores", ignored...)
 	}
-}
-
-// checkEtcdCommands finds the commands and flags that etcd's programs lack.
-func (r *review) checkEtcdCommands(ctx context.Context) {
-	hasAPIv2 := strings.HasPrefix(r.etcd.Version, "3.4.") || strings.HasPrefix(r.etcd.Version, "3.5.")
-	for _, c := range r.found.Calls {
-		program := c.Program()
-		args := c.Argv[1:]
-		other := otherTool[program]
-		if (other == "" && program != "etcd") || (c.APIv2 && hasAPIv2) {
-			continue
-		}
-		for _, missing := range r.etcd.Lacks(ctx, program, args) {
-			w := reports.PlanWarning{Kind: "etcd-command", Problem: "etcd " + r.etcd.Version + " lacks", Hint: r.etcdVersionHint()}
-			name := "`" + missing + "`"
-			parts := strings.Fields(missing)
-			if other != "" && len(r.etcd.Lacks(ctx, other, parts[1:])) == 0 {
-				if r.choosesTool(c) {
-					continue
-				}
-				name += ": use " + other
-			}
-			r.warn(w, name, c.Place(parts...))
-		}
-	}
-}
-
-// choosesTool reports whether the runbook chooses between etcdctl and etcdutl: it looks for etcdutl, or has the same call
-// with the other tool.
-func (r *review) choosesTool(c calls.Call) bool {
-	return c.SeeksEtcdutl || slices.ContainsFunc(r.found.Calls, func(twin calls.Call) bool {
-		return twin.Program() == otherTool[c.Program()] && slices.Equal(twin.Argv[1:], c.Argv[1:])
-	})
 }

@@ -1,13 +1,11 @@
 package preview
 
 import (
-	"context"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
@@ -20,7 +18,7 @@ import (
 const maxQuoted = 40
 
 // propose warns of the annotations and flags that a Markdown runbook still needs, and lists the flags.
-func (r *review) propose(ctx context.Context) {
+func (r *review) propose() {
 	if !r.kind.Proposes {
 		return
 	}
@@ -38,25 +36,42 @@ func (r *review) propose(ctx context.Context) {
 	for _, f := range r.kind.Page.Flags {
 		proposal.Flags = append(proposal.Flags, reports.PlanFlag{Name: f.Name, Value: f.Argument()})
 	}
-	proposal.Flags = append(proposal.Flags, r.proposed...)
-	if r.needsRealNodes(ctx) {
-		proposal.Flags = append(proposal.Flags, reports.PlanFlag{Name: "kubernetes"})
-	}
+	proposal.Flags = slices.Concat(proposal.Flags, r.workdirFlags(), r.backupFlags(), r.kubernetesFlags())
 	r.result.Proposal = proposal
 }
 
-// needsRealNodes reports whether a Markdown runbook, with the proposed flags, calls a program that only --kubernetes installs.
-// It also adds a warning for each such call.
-func (r *review) needsRealNodes(ctx context.Context) (needs bool) {
-	r.found = r.runbook.ProposedCalls(r.cluster)
-	r.found.Calls = slices.DeleteFunc(r.found.Calls, func(c calls.Call) bool { return !r.isOfRealNodes(c) })
-	for _, m := range []machine{r.newMachine(r.images.Host, true), r.newMachine(r.images.Workstation, false)} {
-		for _, c := range r.missing(ctx, m) {
-			r.warnOfProgram(c, m, "")
-			needs = true
+// workdirFlags proposes the directory in which a Markdown runbook finds its files and its Compose project, if it would start
+// elsewhere.
+func (r *review) workdirFlags() []reports.PlanFlag {
+	const maxTries = 8
+	misplaced := r.runbook.ProposedCalls(r.cluster).Misplaced
+	if len(misplaced) == 0 {
+		return nil
+	}
+	dirs := misplaced[0].Dirs
+	for _, dir := range dirs[:min(len(dirs), maxTries)] {
+		if len(r.runbook.ProposedCallsIn(r.cluster, dir).Misplaced) == 0 {
+			return []reports.PlanFlag{{Name: "workdir", Value: dir}}
 		}
 	}
-	return needs
+	return nil
+}
+
+// kubernetesFlags proposes --kubernetes if a Markdown runbook calls a program of a Kubernetes node, and the user supplies none.
+func (r *review) kubernetesFlags() []reports.PlanFlag {
+	if !r.cluster.HasKubelets() || r.cluster.Kubernetes != nil {
+		return nil
+	}
+	supplied := r.knownPrograms()
+	supplied.addFiles(r.cluster.Workstation.Files)
+	for _, c := range r.runbook.ProposedCalls(r.cluster).Calls {
+		name := c.Program()
+		isOfNodes := name == "kubectl" || (c.OnHost && slices.Contains(nodePrograms, name))
+		if isOfNodes && !c.Guarded && !supplied[name] && !r.dockerfileNames(name) {
+			return []reports.PlanFlag{{Name: "kubernetes"}}
+		}
+	}
+	return nil
 }
 
 // Command returns the user's command line with the proposed flags added. Passwords are replaced by the placeholder page.FillIn.

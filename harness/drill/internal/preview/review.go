@@ -4,15 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/drill/internal/preview/etcdhelp"
-	"github.com/etcd-firedrill/firedrill/harness/drill/internal/recoverer/workstation"
 	"github.com/etcd-firedrill/firedrill/harness/internal/host/realhost"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/password"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/calls"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 	"github.com/etcd-firedrill/firedrill/reports"
 )
@@ -22,15 +18,12 @@ const maxNamed = 3
 
 // review collects the warnings about a cluster and a runbook.
 type review struct {
-	result   reports.PlanReview
-	cluster  *layout.Cluster
-	runbook  *runbook.Runbook // nil while the backup job is checked
-	kind     runbook.Preview  // the details that depend on the kind of runbook
-	images   realhost.Images
-	etcd     *etcdhelp.Programs
-	found    calls.Found // the calls of the job or the runbook that is being checked
-	unread   []string
-	proposed []reports.PlanFlag // suggested flags, in addition to those in kind.Page.Flags
+	result  reports.PlanReview
+	cluster *layout.Cluster
+	runbook *runbook.Runbook // nil if the drill has none
+	kind    runbook.Preview  // the details that depend on the kind of runbook
+	images  realhost.Images
+	etcd    *etcdhelp.Server
 }
 
 // Review returns a summary and warnings for a cluster and a runbook, which may be nil. Problems that would stop a drill
@@ -48,7 +41,6 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 	r.checkStartImages(ctx)
 	for _, host := range c.Hosts() {
 		if host.Job != nil {
-			r.checkCalls(ctx, calls.OfJob(host, c))
 			for _, w := range host.Job.Warnings {
 				r.warn(reports.PlanWarning{Kind: "backup", Problem: w.Problem, Hint: w.Hint}, w.Subject, w.Place)
 			}
@@ -59,38 +51,12 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 		r.runbook = rb
 		r.kind = rb.Preview()
 		r.summarizeRunbook()
-		r.checkSyntax(ctx)
-		r.checkCalls(ctx, rb.Calls(c))
-		if len(r.kind.Page.Flags) > 0 { // the proposed flags may run more blocks, or run them on other machines
-			r.checkCalls(ctx, rb.ProposedCalls(c))
-		}
-		r.checkLocation()
-		r.checkBackupPaths()
-		r.checkBackupHandover()
-		r.propose(ctx)
-	}
-	if unread := r.unread; len(unread) > 0 {
-		r.unchecked("the commands in %s, because only valid shell scripts are read", words.Few(unread, maxNamed, len(unread)))
+		r.propose()
 	}
 	if r.etcd.Err != nil {
-		r.unchecked("etcd's commands and flags: %v", r.etcd.Err)
+		r.unchecked("etcd's flags: %v", r.etcd.Err)
 	}
 	return r.result
-}
-
-// checkCalls warns of the calls of the backup job or of the runbook.
-func (r *review) checkCalls(ctx context.Context, found calls.Found) {
-	r.found = found
-	r.checkEtcdCommands(ctx)
-	r.checkPrograms(ctx)
-	r.checkContainers(ctx)
-	r.checkTargets()
-	r.checkTerminal()
-	for _, name := range found.Unread {
-		if !slices.Contains(r.unread, name) {
-			r.unread = append(r.unread, name)
-		}
-	}
 }
 
 // warnOfObstacles adds a warning with the number of problems that prevent a drill of this cluster. The command's final error
@@ -124,31 +90,5 @@ func (r *review) warn(w reports.PlanWarning, name, place string) {
 	}
 	if item := &(*items)[at]; place != "" && !slices.Contains(item.Places, place) {
 		item.Places = append(item.Places, place)
-	}
-}
-
-// checkSyntax reports the error of Ansible's own syntax check.
-func (r *review) checkSyntax(ctx context.Context) {
-	if r.kind.SyntaxCheck == nil {
-		return
-	}
-	if !r.images.Workstation.Built {
-		r.unchecked("the playbook's syntax and modules, because only the first drill builds the image with Ansible")
-		return
-	}
-	switch message, place, err := workstation.CheckSyntax(ctx, r.runbook, r.cluster, r.images.Workstation); {
-	case err != nil:
-		r.unchecked("the playbook's syntax and modules: %v", err)
-	case message == "":
-		r.summarize("Ansible", "the syntax check passed")
-	default:
-		w := reports.PlanWarning{Kind: "ansible", Problem: "Ansible's syntax check fails:"}
-		if strings.Contains(message, "couldn't resolve module") {
-			message, _, _ = strings.Cut(message, ". This often")
-			w.Hint = "to install a collection, run this in the playbook's directory: ansible-galaxy collection install -p collections NAME"
-		}
-		var passwords password.Masker
-		r.runbook.LearnSecrets(&passwords)
-		r.warn(w, passwords.Command(strings.TrimPrefix(message, "ERROR! ")), place)
 	}
 }

@@ -74,58 +74,24 @@ func warnings(t *testing.T, images container.Options, cluster, file string, o ru
 	return strings.ReplaceAll(text, " "+embedded.Version, "")
 }
 
-func TestWarningsNameTheLine(t *testing.T) {
+func TestCommandsGetNoWarning(t *testing.T) {
 	withoutEngine(t)
-	for name, file := range map[string]string{"script": "run.sh", "sound": "run.sh", "traps": "run.sh", "dockerfile": "run.sh", "playbook": "run.yml"} {
-		t.Run(name, func(t *testing.T) {
-			archive, err := os.ReadFile("testdata/" + name + ".txtar")
-			must(t, err)
-			enter(t, string(archive))
-			want, err := os.ReadFile("want")
-			must(t, err)
-			if got := warnings(t, container.Options{}, "./cluster", "book/"+file, runbook.Options{}); got != string(want) {
-				t.Errorf("got:\n%swant:\n%s", got, want)
-			}
-		})
-	}
-}
+	const commands = `etcdctl snapshot restore /srv/etcd-2024-01-31.db
+pigz -d a.gz
+vi /etc/default/etcd
+systemctl stop ectd
+docker run --rm etcd:v3.4.3 sh -c true
+curl -f https://lb.example.org/health
+`
+	enter(t, "-- book/run.sh --\n"+commands+"-- book/run.md --\n~~~sh\n"+commands+"~~~\n"+
+		"-- book/run.yml --\n- {hosts: etcd, tasks: [command: pigz -d a.gz, yum: {name: tar}]}\n"+
+		"-- cluster/all/opt/save.sh --\n#!/bin/sh\n"+commands)
+	must(t, os.WriteFile("cluster/cluster.yaml", []byte("backup-job: {script: /opt/save.sh, files: [/srv]}"), 0o600))
 
-func TestHintSaysWhereToAddAProgram(t *testing.T) {
-	withoutEngine(t)
-	enter(t, "-- book/run.sh --\npigz -d a.gz\n")
-	for _, test := range []struct{ cluster, on, want string }{
-		{cluster: "systemd", want: "--base-image"},
-		{cluster: "./cluster", want: "workstation/Dockerfile"},
-		{cluster: "./cluster", on: "m1", want: "all/usr/local/bin"},
-	} {
-		c, err := layout.Load(test.cluster, 3, nil)
-		must(t, err)
-		rb, err := runbook.Load("book/run.sh", c, runbook.Options{On: test.on})
-		must(t, err)
-		container.Options{}.Inspect(t.Context(), c, func(found realhost.Images) {
-			got := preview.Review(t.Context(), withVersion(c), rb, found).Warnings
-			if len(got) != 1 || !strings.Contains(got[0].Hint, test.want) {
-				t.Errorf("%s, on %q: got %+v, want one warning whose hint has %q", test.cluster, test.on, got, test.want)
-			}
-		})
-	}
-}
-
-func TestSkippedTagsGetNoWarning(t *testing.T) {
-	withoutEngine(t)
-	enter(t, `-- book/run.yml --
-- {hosts: etcd, tags: [apps], tasks: [command: helm list]}
-- hosts: etcd
-  roles: [{role: fetch, tags: "early, download"}]
-  tasks:
-    - {block: [command: dnf upgrade], tags: os}
-    - {command: lzop -d a.lzo, tags: restore}
--- book/roles/fetch/tasks/main.yml --
-- command: aws s3 ls
-`)
-	o := runbook.Options{Args: []string{"--skip-tags=apps,download", "--skip-tags", "os"}}
-	if got, want := warnings(t, container.Options{}, "./cluster", "book/run.yml", o), "the hosts lack lzop: run.yml:6\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
+	for file, on := range map[string]string{"run.sh": "each", "run.md": "m1", "run.yml": ""} {
+		if got := warnings(t, container.Options{}, "./cluster", "book/"+file, runbook.Options{On: on}); got != "" {
+			t.Errorf("%s: got warnings, want none:\n%s", file, got)
+		}
 	}
 }
 
@@ -160,59 +126,20 @@ func TestSoundSamplesGetNoWarning(t *testing.T) {
 	}
 }
 
-func TestOlderEtcdLacksOtherCommands(t *testing.T) {
+func TestAnOlderEtcdLacksOtherFlags(t *testing.T) {
 	needs.Declare(t, needs.Slow)
 	older := container.Options{EtcdBin: debian.Etcd34(t)}
 	withoutEngine(t)
 	enter(t, `-- book/run.sh --
-etcdctl --endpoints m1:2379 snapshot restore a.db --data-dir new --bump-revision 5
-etcdutl snapshot status a.db
-etcdctl downgrade enable 3.5
-etcd --enable-v2 --feature-gates=InitialCorruptCheck=true
-ETCDCTL_API=2 etcdctl cluster-health
+true
+-- old/a/etc/systemd/system/etcd.service --
+[Service]
+ExecStart=/usr/bin/etcd --data-dir /var/lib/etcd --enable-v2 --feature-gates=InitialCorruptCheck=true
 `)
 	want := "the drill runs etcd 3.4.23, but your nodes run: \n" + // warnings omits the embedded version
-		"etcd 3.4.23 lacks `etcdctl snapshot restore --bump-revision`: run.sh:1\n" +
-		"etcd 3.4.23 lacks `etcdutl`: use etcdctl: run.sh:2\n" +
-		"etcd 3.4.23 lacks `etcdctl downgrade`: run.sh:3\n" +
-		"etcd 3.4.23 lacks `etcd --feature-gates`: run.sh:4\n"
-	if got := warnings(t, older, "systemd", "book/run.sh", runbook.Options{On: "m1"}); got != want {
+		"the cluster cannot start, because etcd 3.4.23 lacks --feature-gates: a/etc/systemd/system/etcd.service:2\n"
+	if got := warnings(t, older, "./old", "book/run.sh", runbook.Options{}); got != want {
 		t.Errorf("got:\n%swant:\n%s", got, want)
-	}
-}
-
-func TestRealHostsImagesAnswerADryRun(t *testing.T) {
-	needs.Declare(t, needs.Docker, needs.Slow)
-	images := container.Options{BaseImage: debian.BaseImage(t)}
-	enter(t, `-- cluster/Dockerfile --
-ARG BASE
-FROM $BASE
-RUN for name in ctl; do ln -s /bin/true /usr/bin/kube$name; done
--- book/wrong-import.yml --
-- import_playbook: sound.yaml
--- book/collection.yml --
-- hosts: etcd
-  tasks:
-    - community.general.ini_file: {path: a.ini}
--- book/sound.yml --
-- hosts: "{{ groups.etcd[0] }}"
-  tasks:
-    - shell: kubectl get nodes; kubeadm reset
-`)
-	c, err := layout.Load("./cluster", 3, nil)
-	must(t, err)
-	runtime, err := container.New(t.Context(), images)
-	must(t, err)
-	_, err = runtime.ForRealHosts(t.Context(), c)
-	must(t, err)
-	for name, want := range map[string]string{
-		"wrong-import.yml": "Ansible's syntax check fails: Unable to retrieve file contents: could not find sound.yaml: wrong-import.yml:1\n",
-		"collection.yml":   "Ansible's syntax check fails: couldn't resolve module/action 'community.general.ini_file': collection.yml:3\n",
-		"sound.yml":        "the hosts lack kubeadm: sound.yml:3\n",
-	} {
-		if got := warnings(t, images, "./cluster", "book/"+name, runbook.Options{}); got != want {
-			t.Errorf("%s: got %q, want %q", name, got, want)
-		}
 	}
 }
 

@@ -33,13 +33,13 @@ func (r *review) summarizeServices(ctx context.Context) {
 			standIns = append(standIns, unit+", because the hosts run no containers")
 		}
 	}
-	hosts := r.newMachine(r.images.Host, true)
+	known := r.knownPrograms()
 	for _, s := range services {
-		if s.Program != "" && !hosts.has[s.Program] && (hosts.image.Built || !r.dockerfileNames(path.Base(s.Program))) {
+		if s.Program != "" && !known[s.Program] && (r.images.Host.Built || !r.dockerfileNames(path.Base(s.Program))) {
 			unknown = append(unknown, s.Program)
 		}
 	}
-	absent := r.absentFrom(ctx, hosts.image, unknown)
+	absent := r.absentFromImage(ctx, unknown)
 	for _, s := range services {
 		switch {
 		case s.Program == "":

@@ -66,10 +66,10 @@ func expectParts(t *testing.T, got string, parts ...string) {
 func TestDryRunsOfTheTeamsRunbooks(t *testing.T) {
 	enterTeams(t, `-- stack/app-1/srv/kv/site.env --
 A=1
--- book/sources.sh --
+-- book/sources.md --
+~~~sh
 . ./site.env
--- book/own-path.sh --
-cd "$(dirname "$0")/.." && docker compose -f prod.yml stop
+~~~
 -- book/save.sh --
 #!/bin/sh
 docker exec kv etcdctl snapshot save "/saved/$(date +%s%N).db"
@@ -108,26 +108,23 @@ Restore
 		o    options
 		want []string
 	}{
-		{"stack/app-1/srv/kv/bin/restore.sh", options{}, []string{"!a script on app-1", "pass --on app-1"}},
-		{"stack/app-1/srv/kv/bin/restore.sh", options{On: on}, []string{"a script on app-1", "installed at [/srv/kv/bin/restore.sh]", "!<compose>"}},
+		{"stack/app-1/srv/kv/bin/restore.sh", options{}, []string{"a script on the workstation"}},
+		{"stack/app-1/srv/kv/bin/restore.sh", options{On: on}, []string{"a script on app-1", "installed at [/srv/kv/bin/restore.sh]"}},
 		{"book/save.sh", options{On: on}, []string{"installed at [/srv/kv/bin/save.sh]"}},
 		{"book/save.sh", options{On: on, Root: "book"}, []string{"!installed at"}},
 		{"edited/sources.sh", options{On: on}, []string{"a script", "!installed at"}},
 		{"typed-in-project.md", options{}, []string{"{on app-1} {workdir /srv/kv}"}},
-		{"typed-in-project.md", options{On: on, Env: []string{"COMPOSE_FILE=/srv/kv/prod.yml"}}, []string{"<compose>", "pass --workdir /srv/kv"}},
-		{"typed-in-project.md", options{On: on, Workdir: "/srv/kv"}, []string{"!<compose>", "!<directory>"}},
-		{"typed-in-project.md", options{On: on, Workdir: "/srv/vk"}, []string{"lacks the working directory", "pass --workdir /srv/kv"}},
+		{"typed-in-project.md", options{On: on, Env: []string{"COMPOSE_FILE=/srv/kv/prod.yml"}}, []string{"{workdir /srv/kv}"}},
+		{"typed-in-project.md", options{On: on, Workdir: "/srv/kv"}, []string{"!{workdir"}},
+		{"typed-in-project.md", options{On: on, Workdir: "/srv/vk"}, []string{"{workdir /srv/kv}"}},
 		{"typed-in-project.md", options{Workdir: "../x"}, []string{"is not a directory inside"}},
-		{"book/sources.sh", options{}, []string{"/srv/kv/site.env [sources.sh:1]", "pass --workdir /srv/kv"}},
-		{"book/own-path.sh", options{On: on}, []string{"<compose>", "its own path", "!--workdir"}},
-		{"calls-installed.sh", options{On: on}, []string{"!<compose>"}},
-		{"takes-a-path.sh", options{On: on, Args: []string{"/var/backups/etcd/latest.db"}}, []string{"<backup>", "replace the path with {backup}"}},
-		{"takes-a-path.sh", options{On: on, Args: []string{"{backup}"}}, []string{"a script", "!<backup>"}},
+		{"book/sources.md", options{On: on}, []string{"{workdir /srv/kv}"}},
+		{"takes-a-path.sh", options{On: on, Args: []string{"{backup}"}}, []string{"a script"}},
 		{"takes-a-path.sh", options{Args: []string{"{victim-ip}"}}, []string{"unknown placeholder {victim-ip}"}},
 		{"book/dated.md", options{On: on}, []string{"{set FILE={backup}}", "{set /srv/kv/saved/etcd-2024-01-31.db={backup}}"}},
-		{"book/bare.md", options{}, []string{"bare-blocks", "the hosts lack [{pigz"}},
+		{"book/bare.md", options{}, []string{"bare-blocks"}},
 		{"page.mdx", options{On: on}, []string{"page.mdx: 1 block on app-1"}},
-		{"book/tabs.mdx", options{}, []string{"1 block on app-1", "tabs.mdx:5"}},
+		{"book/tabs.mdx", options{}, []string{"1 block on app-1"}},
 		{"book/page.rst", options{}, []string{"only Markdown is supported"}},
 	} {
 		t.Run(c.file, func(t *testing.T) { expectParts(t, dryRun(t, "./stack", c.file, c.o), c.want...) })
@@ -169,7 +166,7 @@ func TestOnWarnsIfItMovesTheLinesOfAPrompt(t *testing.T) {
 }
 
 func TestOneDryRunListsEveryObstacle(t *testing.T) {
-	enterTeams(t, "-- book/run.sh --\npigz -d a.gz\n")
+	enterTeams(t, "-- book/run.sh --\ntrue\n")
 	expectParts(t, dryRun(t, "./flat-tls", "takes-a-path.sh", runbook.Options{On: "db-1"}),
 		"kv.yml:4: clients use", "under the key client-transport-security", "log-outputs must be a list [db-1/etc/kv.yml:6]")
 
@@ -184,7 +181,7 @@ log-outputs: [made.log]
 peer-transport-security: {auto-tls: "no"}
 `), 0o600))
 	expectParts(t, dryRun(t, "./flat-tls", "book/run.sh", runbook.Options{}),
-		"3 configuration problems", "a system directory", "force-new-cluster is not supported in a drill", "/opt/absent is not among", "pigz",
+		"3 configuration problems", "a system directory", "force-new-cluster is not supported in a drill", "/opt/absent is not among",
 		"expected IP in URL for binding (http://db-1:2379) [db-1/etc/kv.yml:3]", "kv.yml:5]", "kv.yml:6]", "kv.yml:8]")
 	if _, err := os.Stat("made.log"); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("got %v for the log of the configuration, want that etcd has not created it", err)
@@ -218,25 +215,5 @@ spec:
 		must(t, os.WriteFile("nodes/job.yaml", []byte(job+more), 0o600))
 		expectParts(t, dryRun(t, "./nodes", "calls-installed.sh", runbook.Options{}), credentials,
 			"activeDeadlineSeconds [nodes/job.yaml:8]", "resources.limits.memory [nodes/job.yaml:15]", "overrides schedule and backoffLimit")
-	}
-}
-
-func TestDryRunWarnsIfNothingCopiesTheBackupToEachHost(t *testing.T) {
-	enterTeams(t, "-- book/local.sh --\nls $1\n-- book/fetches.sh --\nscp m1:$1 .\n")
-	must(t, layout.Write("nodes", "systemd"))
-	must(t, os.WriteFile("nodes/cluster.yaml", []byte("backup-job: {script: /etc/save, files: [/srv/b]}\n"), 0o600))
-	must(t, os.WriteFile("nodes/m1/etc/save", []byte("#!/bin/sh\n"), 0o700))
-
-	const warning = "only one of the hosts in --on has"
-	for _, c := range []struct{ file, on, want string }{
-		{"book/local.sh", "each", warning},
-		{"book/local.sh", "m2", "!" + warning},
-		{"book/fetches.sh", "each", "!" + warning},
-	} {
-		expectParts(t, dryRun(t, "./nodes", c.file, runbook.Options{On: c.on, Args: []string{"{backup}"}}), c.want)
-	}
-
-	for on, want := range map[string]string{"m1": "!without the backup job", "m2": "without the backup job"} {
-		expectParts(t, dryRun(t, "./nodes", "book/local.sh", runbook.Options{On: on, Args: []string{"{backup-dir}"}}), want)
 	}
 }

@@ -41,27 +41,25 @@ type Inspector interface {
 
 // Images are the images of a cluster, as far as they exist.
 type Images struct {
-	Host, Workstation Image
+	Host Image
 	// Lacks reports whether Rack.SaveImage would fail with ErrNoImage. Without an engine it reports false.
 	Lacks func(ctx context.Context, name string) bool
 	// Has is the opposite of Lacks, but also reports false without an engine.
 	Has func(ctx context.Context, name string) bool
 	// EtcdIsChosen reports whether a flag selected an etcd version, which then overrides the version on the user's nodes.
 	EtcdIsChosen bool
-	// Etcd runs etcd, etcdctl or etcdutl of the chosen version, and returns its combined output regardless of the exit status.
-	// The error is fs.ErrNotExist if that version has no such program. The program may run directly on this machine, so use it
-	// only to print help text.
-	Etcd func(ctx context.Context, argv ...string) (string, error)
+	// Etcd runs the chosen etcd with these arguments, and returns its combined output regardless of the exit status. It may run
+	// directly on this machine, so use it only to print the version or the help text.
+	Etcd func(ctx context.Context, args ...string) (string, error)
 	// EtcdWithConfig runs the chosen etcd with this configuration file. The configuration must be invalid, so that no server
 	// starts.
 	EtcdWithConfig func(ctx context.Context, config []byte) (string, error)
 }
 
-// Image is the image of the hosts or of the workstation, without firedrill and etcd.
+// Image is the image of the hosts, without firedrill and etcd.
 type Image struct {
 	Programs []string // the programs that the Debian packages always install
 	Built    bool     // the engine has all its layers
-	Unseen   string   // the user's base image or Dockerfile, if it cannot be inspected because the engine lacks its layer
 	// Run runs a command in a container without a network, created from the layers that are already built. Run is nil if there
 	// are none.
 	Run func(context.Context, Command) (output string, code int, err error)

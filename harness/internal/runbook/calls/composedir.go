@@ -11,14 +11,14 @@ import (
 )
 
 // checkProject records a Compose call that will not find etcd's project, because it runs in the wrong directory.
-func (r *reader) checkProject(call shellscan.EngineCall, argv []string) {
+func (r *reader) checkProject(call shellscan.EngineCall) {
 	etcd := r.cluster.Members[0].Container
-	if etcd == nil || etcd.Compose == nil || r.ofJob || r.task != nil {
+	if etcd == nil || etcd.Compose == nil {
 		return
 	}
 	if call.Compose && call.Verb != "version" && r.missesProject(call) {
 		dirs := append(r.cluster.DirsWith(call.Global.Value("-f", "--file")), path.Dir(etcd.Source))
-		r.found.Misplaced = append(r.found.Misplaced, Misplaced{Dirs: dirs, By: r.call(argv, r.shell.Spans())})
+		r.found.Misplaced = append(r.found.Misplaced, Misplaced{Dirs: dirs})
 	}
 }
 

@@ -3,23 +3,17 @@ package calls
 import (
 	"io/fs"
 	"path"
-	"strings"
+	"slices"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout/dockerconfig"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 )
 
-// Image is the image of a container that a call creates on a host.
-type Image struct {
-	Name string // may contain shellscan.Unknown
-	By   Call
-}
-
 // UseDocker enables Docker on the hosts if any call creates a container, and adds the containers' images.
 func (f Found) UseDocker(c *layout.Cluster) {
 	for _, image := range f.Images {
-		c.UseDocker(image.Name)
+		c.UseDocker(image)
 	}
 }
 
@@ -32,41 +26,19 @@ func UseDockerForJob(c *layout.Cluster) {
 	}
 }
 
-// docker records the images of a call of Docker or Compose on a host, and the programs that it runs in a container.
+// docker records the images of a call of Docker or Compose on a host.
 func (r *reader) docker(argv []string) {
 	call, _ := shellscan.ReadEngineCall(argv)
-	r.checkProject(call, argv)
-	image := r.imageOf(call)
-	switch call.Verb {
-	case "run", "create", "pull", "up":
-		r.addImage(image, argv)
-		for _, service := range r.services(call) {
-			if !service.Idle {
-				r.addImage(service.Image, argv)
-			}
-		}
-	}
-	w, wraps := shellscan.Unwrap(argv)
-	if !wraps {
+	r.checkProject(call)
+	if !slices.Contains([]string{"run", "create", "pull", "up"}, call.Verb) {
 		return
 	}
-	r.addInContainer(image, w.Argv)
-	for _, inner := range shellscan.Of(w.Argv) {
-		if len(inner.Wrappers) > 0 && strings.HasPrefix(inner.Program, "etcd") && !strings.Contains(inner.Text, "ETCDCTL_API=2") {
-			r.addInContainer(image, append([]string{inner.Program}, inner.Args...))
+	r.found.Images = append(r.found.Images, r.imageOf(call))
+	for _, service := range r.services(call) {
+		if !service.Idle {
+			r.found.Images = append(r.found.Images, service.Image)
 		}
 	}
-}
-
-func (r *reader) addImage(name string, argv []string) {
-	r.found.Images = append(r.found.Images, Image{Name: name, By: r.call(argv, append(r.shell.Spans(), r.task...))})
-}
-
-func (r *reader) addInContainer(image string, argv []string) {
-	c := r.call(argv, append(r.shell.Spans(), r.task...))
-	c.Image = image
-	c.wrapped = true // inside a container, the name cannot refer to a shell function
-	r.found.Calls = append(r.found.Calls, c)
 }
 
 // imageOf returns the image that a call specifies. If the call refers to a member's container or Compose service, it returns
@@ -76,11 +48,11 @@ func (r *reader) imageOf(call shellscan.EngineCall) string {
 		return shellscan.Unknown
 	}
 	name := call.Operands[0]
-	if !call.Compose && call.Verb != "exec" {
+	if !call.Compose {
 		return name
 	}
 	for _, m := range r.cluster.Members {
-		if c := m.Container; c != nil && (c.Name == name || (call.Compose && c.Compose != nil && c.Compose.Service == name)) {
+		if c := m.Container; c != nil && (c.Name == name || (c.Compose != nil && c.Compose.Service == name)) {
 			return m.Image
 		}
 	}

@@ -1,13 +1,10 @@
 package calls
 
 import (
-	"path"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
-	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
@@ -21,7 +18,6 @@ func OfJob(host layout.Member, c *layout.Cluster) Found {
 }
 
 func (r *reader) readJob(host layout.Member) {
-	r.ofJob = true
 	for _, f := range host.Files {
 		r.hostFiles[f.Path] = f
 	}
@@ -30,25 +26,12 @@ func (r *reader) readJob(host layout.Member) {
 	}
 }
 
-// readJobCommand analyzes a command as a one-line script, padded with empty lines so that it keeps its original line number.
+// readJobCommand analyzes a command as a one-line script.
 func (r *reader) readJobCommand(command layout.JobCommand) {
-	at := location.Parse(command.Place).Innermost() // package layout always gives it a line
 	var text strings.Builder
-	text.WriteString(strings.Repeat("\n", at.Line-1))
 	for _, variable := range command.Env {
 		name, value, _ := strings.Cut(variable, "=")
 		text.WriteString("export " + name + "=" + words.Quote(value) + "; ")
 	}
-	r.shown[at.File] = at.File
-	r.shell.Source(&shellscan.Script{Path: at.File, Text: text.String() + command.Text})
-}
-
-// debianScript matches the files of Debian that scripts read for their variables and functions.
-var debianScript = lazyregexp.New(`^/etc/(profile|environment|os-release|bash\.bashrc)$|/lib/(lsb/init-functions|os-release)$|/\.(profile|bashrc)$`)
-
-// noteAbsent records a script that the job starts or sources, and that is not among the cluster's files.
-func (r *reader) noteAbsent(at string) {
-	if path.IsAbs(at) && !strings.Contains(at, shellscan.Unknown) && !debianScript.MatchString(at) {
-		r.found.Absent = append(r.found.Absent, r.call([]string{at}, r.shell.Spans()))
-	}
+	r.shell.Source(&shellscan.Script{Path: command.Place, Text: text.String() + command.Text})
 }

@@ -9,30 +9,23 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
 
-// playbook follows the plays, roles and included files of a playbook. Ansible's syntax check reports those that are
-// missing or malformed.
+// playbook follows the plays, roles and included files of a playbook. It skips those that are missing or malformed.
 type playbook struct {
 	reader    *reader
 	variables variables
 	seen      map[string]bool // files, by name
 	skipped   tags
 	tasks     []task
-	// withInventories also has variables that the playbook may not get, so it serves only for warnings.
-	withInventories variables
 }
 
 // scope is the context in which a task is defined.
 type scope struct {
-	file   *shellscan.Script
-	dir    string // the directory of file
+	dir    string // the directory of its file
 	base   string // the directory of the role, or else of the play
 	onHost bool
-	// optional is true if the task may be skipped, or may fail.
-	optional bool
 }
 
 // task is a call of a module.
@@ -56,7 +49,6 @@ func (r *reader) readPlaybook() {
 		}
 	}
 	p.variables.override(r.start.Args)
-	p.withInventories = p.readInventories()
 	for _, t := range p.tasks { // now all variables are known
 		p.read(t)
 	}
@@ -65,13 +57,13 @@ func (r *reader) readPlaybook() {
 // load returns the content of the first of these files that exists, and its scope. It returns each file only once.
 func (p *playbook) load(s scope, names ...string) (*yaml.Node, scope) {
 	for _, name := range names {
-		s.file = p.reader.open(name)
+		file := p.reader.open(name)
 		s.dir = path.Dir(name)
-		if s.file == nil {
+		if file == nil {
 			continue
 		}
 		var document yaml.Node
-		if p.seen[name] || yaml.Unmarshal([]byte(s.file.Text), &document) != nil || len(document.Content) == 0 {
+		if p.seen[name] || yaml.Unmarshal([]byte(file.Text), &document) != nil || len(document.Content) == 0 {
 			break
 		}
 		p.seen[name] = true
@@ -111,19 +103,12 @@ func (p *playbook) plays(name string) {
 
 func isLocal(host string) bool { return host == "localhost" || host == "127.0.0.1" }
 
-// isOptional reports whether a task or a role has a condition, or handles its own failure.
-func isOptional(node *yaml.Node) bool {
-	has := func(key string) bool { return field(node, key).Kind != 0 }
-	return has("when") || has("ignore_errors") || has("failed_when") || has("rescue")
-}
-
 // role follows an entry of roles or dependencies, or the arguments of include_role.
 func (p *playbook) role(s scope, entry *yaml.Node) {
 	s.base = p.roleDir(cmp.Or(argument(entry, "role"), argument(entry, "name"), entry.Value))
 	if s.base == "" {
 		return
 	}
-	s.optional = s.optional || isOptional(entry)
 	names := func(dir, name string) []string {
 		name = path.Join(s.base, dir, name)
 		return []string{name + ".yml", name + ".yaml", name}
@@ -173,7 +158,6 @@ func (p *playbook) list(outer scope, tasks *yaml.Node) {
 			continue
 		}
 		s := outer
-		s.optional = s.optional || isOptional(node)
 		if to := field(node, "delegate_to").Value; to != "" {
 			s.onHost = !isLocal(to)
 		}
@@ -211,7 +195,6 @@ func (p *playbook) keyword(t task) {
 // read records the calls of a task, or the file that it installs.
 func (p *playbook) read(t task) {
 	r := p.reader
-	r.inOptionalTask = t.scope.optional
 	switch t.module {
 	case "copy", "template", "file":
 		to := p.variables.expand(argument(t.args, "dest"))
@@ -222,25 +205,11 @@ func (p *playbook) read(t task) {
 		}
 	case "docker_container", "community.docker.docker_container":
 		if image := p.variables.expand(argument(t.args, "image")); image != "" && t.scope.onHost {
-			r.task = t.spans()
-			r.inShell(true, func() { r.addImage(image, []string{"image:"}) })
+			r.found.Images = append(r.found.Images, image)
 		}
 	case "command", "shell", "raw", "script":
-		r.task = t.spans()
 		r.inShell(t.scope.onHost, func() { r.shell.Remote(p.commandLine(t)) })
-	default:
-		p.noteTarget(t)
-		isConditional := field(t.node, "when").Kind != 0 // usually on the operating system
-		if program := shellscan.SystemProgramOf(t.module); program != "" && !isConditional {
-			r.task = t.spans()
-			r.inShell(t.scope.onHost, func() { r.shell.Remote(program) })
-		}
 	}
-}
-
-// spans returns the lines of a task's arguments.
-func (t task) spans() []shellscan.Span {
-	return []shellscan.Span{{Script: t.scope.file, First: t.args.Line, Last: lastLine(t.scope.file, t.args.Line, t.node.Column)}}
 }
 
 // commandLine returns a task's command for a shell.
@@ -262,9 +231,6 @@ func (p *playbook) commandLine(t task) string {
 		if by := cmp.Or(argument(t.args, "executable"), argument(field(t.node, "args"), "executable")); by != "" && !strings.HasSuffix(by, "sh") {
 			return p.variables.expand(by) // the text is in another language
 		}
-	}
-	if field(field(t.node, "environment"), "ETCDCTL_API").Value == "2" {
-		line = "ETCDCTL_API=2\n" + line
 	}
 	return line
 }

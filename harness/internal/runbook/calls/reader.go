@@ -8,9 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/location"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/starter"
 )
@@ -31,19 +29,13 @@ const maxScriptBytes = 1 << 20
 type reader struct {
 	found     Found
 	cluster   *layout.Cluster
-	ofJob     bool // it reads the backup job rather than a runbook
 	start     Start
-	hostFiles map[string]layout.File        // of all hosts, by path
-	shown     map[string]string             // the user's name of each file that was read, by path
-	defaulted map[string]bool               // see Inherited
-	checked   map[harness.LackKind][]string // see noteChecked
+	script    string                 // the path of the runbook, if it is a script
+	hostFiles map[string]layout.File // of all hosts, by path
+	defaulted map[string]bool        // see Inherited
 
-	shell          *shellscan.Shell
-	onHost         bool
-	block          *shellscan.Script // the current block of a Markdown runbook
-	blockLine      int
-	task           []shellscan.Span // the current task of a playbook
-	inOptionalTask bool             // see scope.optional
+	shell  *shellscan.Shell
+	onHost bool
 }
 
 var _ shellscan.Observer = (*reader)(nil)
@@ -51,10 +43,8 @@ var _ shellscan.Observer = (*reader)(nil)
 func newReader(start Start, c *layout.Cluster) *reader {
 	r := &reader{
 		found: Found{Installs: map[string][]string{}}, cluster: c, start: start,
-		hostFiles: map[string]layout.File{}, shown: map[string]string{}, defaulted: map[string]bool{},
-		checked: map[harness.LackKind][]string{},
+		hostFiles: map[string]layout.File{}, defaulted: map[string]bool{},
 	}
-	r.shown[path.Join(r.start.Dir, r.start.Name)] = r.start.Name
 	for _, m := range slices.Backward(c.Hosts()) {
 		for _, f := range m.Files {
 			r.hostFiles[f.Path] = f
@@ -73,9 +63,6 @@ func (r *reader) inShell(onHost bool, read func()) {
 	if r.shell.Computed() {
 		r.shell.Uncalled()
 	}
-	if r.shell.Exhausted() {
-		r.unread("the end of " + r.start.Name)
-	}
 	// Drop calls that turned out to be shell functions: a trap may refer to a function before its definition, and a function
 	// may call itself.
 	programs := slices.DeleteFunc(r.found.Calls[before:], func(c Call) bool {
@@ -85,12 +72,6 @@ func (r *reader) inShell(onHost bool, read func()) {
 }
 
 func (r *reader) workdir() string { return cmp.Or(r.start.Workdir, r.start.Dir) }
-
-func (r *reader) unread(name string) {
-	if !slices.Contains(r.found.Unread, name) {
-		r.found.Unread = append(r.found.Unread, name)
-	}
-}
 
 // open returns a text file of the runbook's directory, or nil.
 func (r *reader) open(name string) *shellscan.Script {
@@ -105,15 +86,12 @@ func (r *reader) open(name string) *shellscan.Script {
 // Read returns a text file as the current machine has it. It reads only files that a drill copies.
 func (r *reader) Read(at string) (string, error) {
 	name, content := r.find(at)
-	if name == "" && r.ofJob {
-		r.noteAbsent(at)
-	} else if name == "" {
+	if name == "" {
 		r.noteMisplaced(at)
 	}
 	if name == "" || bytes.IndexByte(content, 0) >= 0 {
 		return "", fs.ErrNotExist
 	}
-	r.shown[at] = name
 	if !slices.ContainsFunc(r.found.Files, func(f File) bool { return f.Path == at }) {
 		r.found.Files = append(r.found.Files, File{Path: at, Text: string(content), Name: name, From: r.machineFile(at).From})
 	}
@@ -124,13 +102,13 @@ func (r *reader) Read(at string) (string, error) {
 
 // noteMisplaced records a missing file near the runbook, if a host has it in another directory.
 func (r *reader) noteMisplaced(at string) {
-	if !r.onHost || r.task != nil || r.found.Installs[path.Base(at)] != nil {
+	if !r.onHost || r.found.Installs[path.Base(at)] != nil {
 		return
 	}
 	for _, near := range []string{r.workdir(), r.start.Dir, path.Dir(r.start.Dir)} {
 		name, isNear := strings.CutPrefix(at, near+"/")
 		if dirs := r.cluster.DirsWith(name); isNear && dirs != nil {
-			r.found.Misplaced = append(r.found.Misplaced, Misplaced{Name: name, Dirs: dirs, By: r.call([]string{at}, r.shell.Spans())})
+			r.found.Misplaced = append(r.found.Misplaced, Misplaced{Dirs: dirs})
 			return
 		}
 	}
@@ -178,7 +156,7 @@ func (r *reader) noteDefaults(script string) {
 
 // Inherited returns a variable's value in the runbook's environment. A drill passes only the variables of --env, so any other
 // variable for which the runbook has a default is unset. The remaining values are Unknown unless they are in Start.Values. Even
-// a value of --env may therefore be Unknown, which keeps secrets out of warnings.
+// a value of --env may therefore be Unknown, which keeps secrets out of proposals.
 func (r *reader) Inherited(name string) (value string, set bool) {
 	for _, variable := range r.start.Values {
 		if value, ok := strings.CutPrefix(variable, name+"="); ok {
@@ -196,13 +174,9 @@ func (r *reader) installs(file, to string) {
 	r.found.Installs[name] = append(r.found.Installs[name], to)
 }
 
-// Skips records a script that cannot be read.
+// Skips records whether the runbook itself cannot be read.
 func (r *reader) Skips(file *shellscan.Script) {
-	if file == r.block {
-		r.unread("the block at " + location.Format(r.start.Name, r.blockLine))
-	} else {
-		r.unread(r.shown[file.Path])
-	}
+	r.found.IsUnread = r.found.IsUnread || file.Path == r.script
 }
 
 // Runs records a call, and follows it to a host or into a script of the cluster.
@@ -213,21 +187,15 @@ func (r *reader) Runs(argv []string) (follow bool) {
 	if r.shell.Doubtful() {
 		return false
 	}
-	spans := append(r.shell.Spans(), r.task...)
-	r.add(argv, spans...)
+	r.add(argv)
 	args := argv[1:]
 	call := shellscan.Lookup(argv)
-	r.noteTargets(call, argv)
 	switch {
 	case call.Program == "ssh":
 		r.ssh(argv)
 		return false
 	case call.UsesDocker() && r.onHost:
 		r.docker(argv)
-	case call.Program == "crictl": // inside a container, only etcd's tools are followed
-		if inner := shellscan.Of(argv); len(inner) == 1 && (inner[0].Program == "etcdctl" || inner[0].Program == "etcdutl") {
-			r.shell.Run(append([]string{inner[0].Program}, inner[0].Args...))
-		}
 	case call.Is(shellscan.Copies, shellscan.Moves):
 		for _, file := range shellscan.Operands(args) {
 			r.installs(file, shellscan.Last(args))
@@ -244,21 +212,10 @@ func (r *reader) Runs(argv []string) (follow bool) {
 	return true
 }
 
-func (r *reader) add(argv []string, spans ...shellscan.Span) {
-	if len(spans) > 0 { // the command that starts the runbook has no spans, and is not recorded
-		r.found.Calls = append(r.found.Calls, r.call(argv, spans))
-	}
-}
-
-func (r *reader) call(argv []string, spans []shellscan.Span) Call {
-	for i, span := range spans {
-		spans[i].Script = &shellscan.Script{Path: r.shown[span.Script.Path], Text: span.Script.Text}
-	}
-	return Call{
-		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Ignored: r.shell.Ignored(), Bounded: r.shell.Bounded(),
-		SeeksEtcdutl: r.shell.Sought("etcdutl"), APIv2: r.shell.Latest("ETCDCTL_API") == "2",
-		spans: spans, wrapped: r.shell.Wrapped(),
-	}
+func (r *reader) add(argv []string) {
+	r.found.Calls = append(r.found.Calls, Call{
+		Argv: argv, OnHost: r.onHost, Guarded: r.shell.Guarded(path.Base(argv[0])), Ignored: r.shell.Ignored(), wrapped: r.shell.Wrapped(),
+	})
 }
 
 // ssh reads the command that ssh runs on a host.

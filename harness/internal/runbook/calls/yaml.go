@@ -21,7 +21,7 @@ func fields(node *yaml.Node) iter.Seq2[string, *yaml.Node] {
 		for i := 0; node.Kind == yaml.MappingNode && i+1 < len(node.Content); i += 2 {
 			value := node.Content[i+1]
 			if value.Kind == yaml.AliasNode { // its Value is the name of the anchor
-				value = &yaml.Node{Line: value.Line, Value: value.Alias.Value}
+				value = &yaml.Node{Value: value.Alias.Value}
 			}
 			if !yield(shortName(node.Content[i].Value), value) {
 				return
@@ -48,16 +48,6 @@ func argument(args *yaml.Node, key string) string {
 		}
 	}
 	return field(args, key).Value
-}
-
-// lastLine returns the last line of a YAML value, given its first line and the column of its key.
-func lastLine(file *shellscan.Script, first, column int) int {
-	lines := strings.Split(file.Text, "\n")
-	last := first
-	for last < len(lines) && (lines[last] == "" || strings.HasPrefix(lines[last], strings.Repeat(" ", column))) {
-		last++
-	}
-	return last
 }
 
 // variables holds the variables of a playbook. A variable with conflicting definitions is Unknown, because Ansible's precedence

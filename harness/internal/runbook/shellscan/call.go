@@ -119,16 +119,3 @@ func (c Call) Endless() string {
 	}
 	return ""
 }
-
-// Interactive returns the short form of a command that draws on a terminal, or "".
-func (c Call) Interactive() string {
-	switch {
-	case slices.Contains([]string{"nano", "sudoedit", "watch", "htop"}, c.Program),
-		(c.Program == "vi" || c.Program == "vim") && !hasFlag("-c -s")(c.Args),
-		c.Program == "top" && !HasShort(c.Args, 'b'):
-		return c.Program
-	case c.Subcommand == "edit":
-		return c.Program + " edit"
-	}
-	return ""
-}

@@ -5,26 +5,6 @@ import (
 	"slices"
 )
 
-// Span is a range of lines, which count from 1.
-type Span struct {
-	Script      *Script
-	First, Last int
-}
-
-// Spans returns the lines from which the words of the current command may come: its own, those of its callers, and those
-// of a here-document.
-func (s *Shell) Spans() (spans []Span) {
-	commands := slices.Clone(s.callers)
-	slices.Reverse(commands)
-	if s.script == nil && s.document.script != nil {
-		commands = append(commands, s.document)
-	}
-	for _, c := range commands {
-		spans = append(spans, Span{c.script, int(c.node.Pos().Line()), int(c.node.End().Line())})
-	}
-	return spans
-}
-
 // Defines reports whether the script has defined a function or an alias so far.
 func (s *Shell) Defines(name string) bool { return len(s.functions[name]) > 0 }
 
@@ -35,9 +15,6 @@ func (s *Shell) Wrapped() bool { return s.inWrapper }
 // Doubtful reports whether the current command was expanded with an empty variable that has a value in another branch, such as
 // `$tool restore` after `tool=""`. The Shell also reports the command with the non-empty value.
 func (s *Shell) Doubtful() bool { return s.doubtful }
-
-// Sought reports whether the script has already tested whether a program exists.
-func (s *Shell) Sought(program string) bool { return slices.Contains(s.sought, program) }
 
 // Guarded reports whether the current command depends on a condition that tests whether a program exists.
 func (s *Shell) Guarded(program string) bool { return slices.Contains(s.guards, program) }

@@ -130,9 +130,6 @@ func (s *Shell) wrapped(w Wrapping) {
 		variable, value, _ := strings.Cut(assignment, "=")
 		s.variables.set(variable, value)
 	}
-	if w.Name == "timeout" {
-		defer s.bound()()
-	}
 	if w.kind == shell || w.ReadsInput {
 		s.variables.set("@", w.Params...)
 	}

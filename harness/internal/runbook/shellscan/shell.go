@@ -44,18 +44,15 @@ type Shell struct {
 	input     input  // the standard input of the current command
 	output    string // the standard output of the last command
 
-	script     *Script   // the file being read; nil for a string, such as the argument of sh -c
-	callers    []command // the call stack, ending with the current command
-	active     []string  // files that are being read
+	script     *Script  // the file being read; nil for a string, such as the argument of sh -c
+	active     []string // files that are being read
 	depth      int
 	statements int
 	computed   bool // see Computed
-	bounded    bool // see Bounded
 	doubtful   bool // see Doubtful
 	inWrapper  bool // see Wrapped
 
-	document       command  // the last here-document
-	sought, guards []string // see Sought and Guarded
+	sought, guards []string // see noteSought and Guarded
 
 	current, ignored *syntax.Stmt // the statement being read, and the last one whose failure is ignored
 }
@@ -65,12 +62,6 @@ type input struct{ text, file string }
 
 // Script is a file with its text.
 type Script struct{ Path, Text string }
-
-// command is a syntax node together with the script that contains it.
-type command struct {
-	script *Script
-	node   syntax.Node
-}
 
 // New returns a shell. A script whose directory is not known is looked for in dir.
 func New(dir string, o Observer) *Shell {
@@ -130,7 +121,7 @@ func (s *Shell) Source(file *Script) {
 	s.active = s.active[:len(s.active)-1]
 }
 
-// inline reads the commands in a string. They are attributed to the line of the command that contains the string.
+// inline reads the commands in a string.
 func (s *Shell) inline(text string) {
 	if parsed := parseAny(text); parsed != nil {
 		s.within(nil, parsed)
@@ -181,18 +172,3 @@ func (s *Shell) Computed() bool { return s.computed }
 
 // Exhausted reports whether the script has too many commands to follow them all.
 func (s *Shell) Exhausted() bool { return s.statements > maxStatements }
-
-// Bounded reports whether the script can go on although the current command never ends by itself: it runs in the
-// background, under timeout, or into a pipe.
-func (s *Shell) Bounded() bool { return s.bounded }
-
-// Line returns a line by its number, which counts from 1.
-func (f *Script) Line(number int) string {
-	for line := range strings.SplitSeq(f.Text, "\n") {
-		number--
-		if number == 0 {
-			return line
-		}
-	}
-	return ""
-}

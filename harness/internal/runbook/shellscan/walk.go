@@ -67,15 +67,6 @@ func (s *Shell) list(statements []*syntax.Stmt) {
 	}
 }
 
-// at makes a node the current command until leave is called.
-func (s *Shell) at(node syntax.Node) (leave func()) {
-	callers := s.callers
-	if s.script != nil {
-		s.callers = append(s.callers, command{s.script, node})
-	}
-	return func() { s.callers = callers }
-}
-
 func (s *Shell) statement(n *syntax.Stmt) {
 	s.statements++
 	if s.Exhausted() {
@@ -85,9 +76,6 @@ func (s *Shell) statement(n *syntax.Stmt) {
 	s.current = n
 	defer func() { s.current = enclosing }()
 
-	if n.Background {
-		defer s.bound()()
-	}
 	outer := s.input
 	for _, r := range n.Redirs {
 		s.redirect(r)
@@ -98,22 +86,11 @@ func (s *Shell) statement(n *syntax.Stmt) {
 	s.input = outer
 }
 
-// bound makes Bounded true until leave is called.
-func (s *Shell) bound() (leave func()) {
-	outer := s.bounded
-	s.bounded = true
-	return func() { s.bounded = outer }
-}
-
 func (s *Shell) redirect(r *syntax.Redirect) {
 	s.walk(r)
-	defer s.at(r)()
 	switch c := (&choice{shell: s}); r.Op {
 	case syntax.Hdoc, syntax.DashHdoc:
 		s.input = input{text: c.text(expand.Document, r.Hdoc)}
-		if s.script != nil && r.Hdoc != nil {
-			s.document = command{s.script, r.Hdoc}
-		}
 	case syntax.WordHdoc:
 		s.input = input{text: c.literal(r.Word)}
 	case syntax.RdrIn:
@@ -135,9 +112,7 @@ func (s *Shell) binary(n *syntax.BinaryCmd) {
 		s.maybe(func() { s.walk(n.Y) })
 		return
 	}
-	leave := s.bound()
 	s.subshell(func() { s.walk(n.X) })
-	leave()
 	s.input = input{text: s.output}
 	s.subshell(func() { s.walk(n.Y) })
 }
@@ -183,7 +158,6 @@ func (s *Shell) declare(n *syntax.DeclClause) {
 
 // simple reads a simple command, once for each value of its variables.
 func (s *Shell) simple(n *syntax.CallExpr) {
-	defer s.at(n)()
 	for _, word := range n.Args {
 		s.walk(word)
 	}

@@ -1,5 +1,5 @@
-// Package etcdhelp asks etcd, etcdctl and etcdutl which commands and flags they have.
+// Package etcdhelp asks etcd which version and flags it has.
 //
-// It also lets etcd check a configuration. Each question has --help, --version, or a setting that etcd refuses. So no program
+// It also lets etcd check a configuration. Each question has --help, --version, or a setting that etcd refuses. So etcd never
 // connects, listens or writes.
 package etcdhelp

@@ -34,7 +34,7 @@
 // calls through `ssh` and `sudo`, whose output stays with the calling step. The script must run in the foreground, and meet two
 // conditions:
 //
-//   - The dry run can find the call, so it is not made by Python or by a systemd unit.
+//   - Package calls can find the call, so it is not made by Python or by a systemd unit.
 //   - The script restores a snapshot, or changes services, members or files. A wrapper of `etcdctl` counts as one command.
 //
 // A script piped to `ssh HOST bash -s`, or behind `sudo` on the workstation, also counts as one command. To trace an sh script,

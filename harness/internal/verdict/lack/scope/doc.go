@@ -36,8 +36,7 @@
 // # Modules for other systems
 //
 // The hosts run Debian. If one of these Ansible modules fails, its program counts as missing, even if the user added a stub.
-// --dry-run warns of such a task, unless it has a `when`. `package` and `apt` lack a package repository, whatever the name of the
-// package.
+// `package` and `apt` lack a package repository, whatever the name of the package.
 //
 //   - `yum`, `dnf`, `zypper`, `apk`, `pacman`, `snap`, `rpm_key`, and related modules such as `yum_repository`: the package
 //     manager
