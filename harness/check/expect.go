@@ -28,13 +28,16 @@ var lossPromises = []string{NothingLost{}.Name(), CutAtSnapshot{}.Name(), CutAtS
 // opensPorts matches the intended changes that let in clients without credentials.
 var opensPorts = lazyregexp.New(`^-*(listen-(client|client-http|peer)-urls=.*http://|(peer-)?trusted-ca-file=$|((peer-)?client-cert-auth|auth)(=|=false)?$)`)
 
+// mayNameHost matches a host's name, alias or address. A drill resolves it, and refuses it if no host has it.
+var mayNameHost = lazyregexp.New(`^\w[\w.-]*$`)
+
 // Of returns the required checks of a scenario, changed by the expectation. The error names an invalid value.
 func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 	out := slices.Clone(promises)
 	if len(e.Members) > 0 {
 		for _, name := range e.Members {
-			if !harness.ValidHostName(name) {
-				return nil, fmt.Errorf("invalid expected member %q: a host name must consist of lower-case letters, digits and -", name)
+			if !mayNameHost.MatchString(name) {
+				return nil, fmt.Errorf("invalid expected member %q: it must be the name or the address of a host", name)
 			}
 		}
 		out = adaptMemberReplaced(replaceCheck(out, MembersAre{Who: harness.Hosts(e.Members...)}, MembersAre{}.Name()), e.Members)
@@ -67,7 +70,7 @@ func (e Expectation) Of(promises []harness.Check) ([]harness.Check, error) {
 		out = replaceCheck(out, NothingLost{}, lossPromises...)
 	case e.Loss == "snapshot":
 		out = replaceCheck(out, CutAtSnapshot{}, lossPromises...)
-	case survivor && harness.ValidHostName(host):
+	case survivor && mayNameHost.MatchString(host):
 		out = replaceCheck(out, CutAtSurvivor{Host: host}, lossPromises...)
 	default:
 		return nil, fmt.Errorf("invalid expected loss %q: must be none, snapshot or survivor=HOST", e.Loss)

@@ -64,10 +64,10 @@ func TestExpectation(t *testing.T) {
 		t.Errorf("got %v, want the scenario's own promises unchanged", scenario)
 	}
 	for bad, says := range map[expected]string{
-		{ClusterID: "old"}:    "kept or new",
-		{Loss: "some"}:        "none, snapshot",
-		{Loss: "survivor="}:   "survivor=HOST",
-		{Loss: "survivor=M1"}: "survivor=HOST",
+		{ClusterID: "old"}:     "kept or new",
+		{Loss: "some"}:         "none, snapshot",
+		{Loss: "survivor="}:    "survivor=HOST",
+		{Loss: "survivor=m 1"}: "survivor=HOST",
 	} {
 		if _, err := (check.Expectation{ClusterID: bad.ClusterID, Loss: bad.Loss}).Of(scenario); err == nil || !strings.Contains(err.Error(), says) {
 			t.Errorf("%+v: got %v, want an error with %q", bad, err, says)

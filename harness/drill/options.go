@@ -217,7 +217,10 @@ func newPlan(s harness.Scenario, o Options) (plan, error) {
 // problems that would prevent a drill (layout.Obstacles).
 func newDraftPlan(s harness.Scenario, o Options) (plan, error) {
 	p := plan{scenario: s}
-	for _, stage := range []func(Options) error{p.load, p.checkLocalRunbooks, p.validate, p.checkExposure, p.adapt, p.applyDefaults, p.checkQuota} {
+	stages := []func(Options) error{
+		p.load, p.resolveExpectedHosts, p.checkLocalRunbooks, p.validate, p.checkExposure, p.adapt, p.applyDefaults, p.checkQuota,
+	}
+	for _, stage := range stages {
 		if err := stage(o); err != nil {
 			return plan{}, p.unsuited(s, o, p.withObstacles(err))
 		}

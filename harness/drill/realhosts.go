@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/etcd-firedrill/firedrill/harness"
@@ -162,8 +163,9 @@ func (p *plan) onRealHosts(o Options) (err error) {
 		if c, is := c.(check.MembersAre); is && !acceptsEveryone(c) {
 			hosts := p.hostsAfterLoss()
 			if _, unknown := c.Who.Select(hosts, hosts[0]); unknown != nil {
-				return hint.ForOptions(hint.Add(fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", c.Who, harness.Hosts(hosts...)),
-					"pass --expect-members with only these hosts"), "expect-members")
+				expected := p.hostnames(strings.Split(c.Who.String(), ","))
+				err := fmt.Errorf("the scenario expects the members %s, but the cluster's hosts are %s", expected, p.hostnames(hosts))
+				return hint.ForOptions(hint.Add(err, "pass --expect-members with only these hosts"), "expect-members")
 			}
 		}
 	}

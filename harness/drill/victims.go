@@ -75,7 +75,7 @@ func withNamedVictims(s harness.Scenario, names []string, cluster *layout.Cluste
 	for _, name := range names {
 		host := name
 		if cluster != nil {
-			host = cluster.HostNamed(name)
+			host = cluster.HostReachedBy(name)
 		}
 		if !slices.Contains(s.Given.Hosts(), host) {
 			err := fmt.Errorf("the victim %s is not a host with an etcd member", words.Quote(name))
@@ -119,7 +119,7 @@ func withoutAllBut(s harness.Scenario, names []string, cluster *layout.Cluster) 
 	name := strings.TrimPrefix(names[0], allButPrefix)
 	survivor := name
 	if cluster != nil {
-		survivor = cluster.HostNamed(name)
+		survivor = cluster.HostReachedBy(name)
 	}
 	hosts := s.Given.Hosts()
 	hostnames := hostnamesOf(s, cluster)
