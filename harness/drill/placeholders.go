@@ -49,6 +49,17 @@ func (p *plan) checkPlaceholders(o runbook.Options) error {
 	return nil
 }
 
+// neededBackup returns the placeholder of the backup from which the plan's disaster is recovered, or "" if it has no backups.
+func (p *plan) neededBackup() string {
+	switch {
+	case p.scenario.Backups.Every == 0:
+		return ""
+	case slices.ContainsFunc(p.scenario.Break, isDeletion): // the newest backup lacks the deleted keys
+		return runbook.BackupBeforeDeletion
+	}
+	return runbook.Backup
+}
+
 func isDeletion(f harness.Fault) bool {
 	_, is := f.(fault.DeletePrefix)
 	return is

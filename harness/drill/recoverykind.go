@@ -98,7 +98,8 @@ func (p *plan) loadRunbook(file string, how RunbookOptions, o Options) (*runbook
 	if o.GameDay != nil { // the runbook is only copied, and may be for another disaster
 		victims = harness.Victims{Hosts: p.hosts[:1], Survivor: p.hosts[0]}
 	}
-	loaded, err := runbook.Load(file, withAddressPlaceholders(*p.layout, victims), runbook.Options(how), append([]string{o.Out}, o.NotCopied...)...)
+	cluster := withAddressPlaceholders(*p.layout, victims)
+	loaded, err := runbook.LoadFor(p.neededBackup(), file, cluster, runbook.Options(how), append([]string{o.Out}, o.NotCopied...)...)
 	if err != nil {
 		return nil, err
 	}

@@ -63,6 +63,8 @@ type Runbook struct {
 	Scripts []CalledScript
 	// Values holds the values of placeholders such as {backup}. A drill sets them before each recovery.
 	Values Values
+	// ProposedBackup is the placeholder of the backup that the disaster needs, or "" if the drill has no backup.
+	ProposedBackup string
 	// Refusal says which flags a Markdown runbook still needs. If it is not nil, the runbook can only be used for a dry run.
 	Refusal error
 
@@ -72,8 +74,15 @@ type Runbook struct {
 }
 
 // Load reads a runbook. omit are directories that are not copied with it.
-func Load(file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook, err error) {
-	r = &Runbook{Kind: KindOf(file), Name: filepath.Base(file), Options: o, lister: userdir.Lister{Cache: c.Cache}}
+func Load(file string, c *layout.Cluster, o Options, omit ...string) (*Runbook, error) {
+	return LoadFor(Backup, file, c, o, omit...)
+}
+
+// LoadFor is like Load, for a disaster that needs the backup with this placeholder. needed is "" if the drill has no backup.
+func LoadFor(needed, file string, c *layout.Cluster, o Options, omit ...string) (r *Runbook, err error) {
+	r = &Runbook{
+		Kind: KindOf(file), Name: filepath.Base(file), Options: o, ProposedBackup: needed, lister: userdir.Lister{Cache: c.Cache},
+	}
 	if info, err := os.Stat(file); err != nil {
 		return nil, fmt.Errorf("read the runbook: %w", err)
 	} else if !info.Mode().IsRegular() {

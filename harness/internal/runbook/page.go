@@ -26,7 +26,7 @@ func (*Page) String() string { return "page" }
 func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 	o := page.Options{
 		Set: r.Options.Set, BareBlocks: r.Options.BareBlocks, FollowText: r.Options.FollowText, On: r.Options.On,
-		Variables: slices.Concat(r.Variables(), c.ProfileVariables()), SSHUser: c.SSHUser, Backup: newestBackup(c),
+		Variables: slices.Concat(r.Variables(), c.ProfileVariables()), SSHUser: c.SSHUser, Backup: backupFile(r.ProposedBackup, c),
 		Sections: slices.DeleteFunc(append([]string{r.Options.Section}, r.Options.MoreSections...), func(s string) bool { return s == "" }),
 		Host:     func(name string) string { return c.HostReachedBy(strings.Fields(name)...) },
 	}
@@ -54,14 +54,14 @@ func (p *Page) read(r *Runbook, c *layout.Cluster) (err error) {
 	return nil
 }
 
-// newestBackup returns the path of the newest backup, or the {backup} placeholder if the path is not known yet. It returns ""
+// backupFile returns the path of the backup with this placeholder, or the placeholder if the path is not known yet. It returns ""
 // if backups are in a bucket.
-func newestBackup(c *layout.Cluster) string {
+func backupFile(placeholder string, c *layout.Cluster) string {
 	switch {
 	case harness.InS3(c.BackupLocations()[0]):
 		return ""
-	case c.Job != nil, c.Obstacles != nil: // c.Job may be nil only because the job is misconfigured
-		return Backup
+	case placeholder != Backup, c.Job != nil, c.Obstacles != nil: // c.Job may be nil only because the job is misconfigured
+		return placeholder
 	}
 	return c.Backup
 }

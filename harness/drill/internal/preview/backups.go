@@ -2,12 +2,13 @@ package preview
 
 import (
 	"bytes"
+	"cmp"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/etcd-firedrill/firedrill/harness/internal/layout"
-	"github.com/etcd-firedrill/firedrill/harness/internal/runbook"
+	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/page"
 	"github.com/etcd-firedrill/firedrill/harness/internal/runbook/shellscan"
 	"github.com/etcd-firedrill/firedrill/harness/text/lazyregexp"
 	"github.com/etcd-firedrill/firedrill/reports"
@@ -31,7 +32,7 @@ func (r *review) backupFlags() (flags []reports.PlanFlag) {
 		file := c.Argv[at]
 		isCreated := call.Subcommand == "snapshot save" || found.Installs[path.Base(file)] != nil
 		if call.Is(shellscan.RestoresSnapshot) && !isCreated && !seen[file] && strings.Contains(rb.Source, file) {
-			flags = append(flags, reports.PlanFlag{Name: "set", Value: file + "=" + runbook.Backup})
+			flags = append(flags, reports.PlanFlag{Name: "set", Value: file + "=" + cmp.Or(rb.ProposedBackup, page.FillIn)})
 		}
 		seen[file] = seen[file] || isCreated || call.Is(shellscan.RestoresSnapshot)
 	}

@@ -80,7 +80,7 @@ func (n needs) proposeValues() {
 	}
 }
 
-// proposeBackup proposes the newest backup for each restored file whose name has a placeholder.
+// proposeBackup proposes Options.Backup for each restored file whose name has a placeholder.
 func (n needs) proposeBackup() (proposed bool) {
 	for _, file := range n.restoredFiles() {
 		text := n.values.asWritten(file.Text)
@@ -92,14 +92,14 @@ func (n needs) proposeBackup() (proposed bool) {
 			key = text[1 : len(text)-1]
 		}
 		if f := n.set(key, n.options.Backup); f != (Flag{}) {
-			n.page.proposeFlag(file.Line, "the snapshot to restore has a placeholder:", text, "the newest backup is "+n.options.Backup, f)
+			n.page.proposeFlag(file.Line, "the snapshot to restore has a placeholder:", text, "the backup for this disaster is "+n.options.Backup, f)
 			proposed = true
 		}
 	}
 	return proposed
 }
 
-// restoredFiles returns the snapshots that the runbook restores but does not create. The newest backup can be substituted for
+// restoredFiles returns the snapshots that the runbook restores but does not create. Options.Backup can be substituted for
 // them.
 func (n needs) restoredFiles() (files []Excerpt) {
 	if n.options.Backup == "" {

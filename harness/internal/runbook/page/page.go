@@ -28,7 +28,7 @@ type Options struct {
 	Variables  []string // the names in --env
 
 	SSHUser string
-	Backup  string // the path of the newest backup, or its placeholder; "": it is not a file
+	Backup  string // the path of the backup that the disaster needs, or its placeholder; "": there is no such file
 	Members []Member
 	Host    func(name string) string // returns a host's canonical name, or "" if the cluster has no such host
 
