@@ -1,12 +1,15 @@
 package ageing
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"time"
 
 	"go.etcd.io/etcd/server/v3/etcdserver/api/snap"
+	"go.etcd.io/etcd/server/v3/storage/wal"
+	"go.etcd.io/raft/v3/raftpb"
 	"go.uber.org/zap"
 )
 
@@ -45,16 +48,12 @@ func AgeAndCompact(memberDir string) error { return age(memberDir, markCompacted
 
 func age(memberDir string, changes ...change) error {
 	snapDir := filepath.Join(memberDir, "snap")
-	snapshotter := snap.New(zap.NewNop(), snapDir)
-	restored, err := snapshotter.Load()
+	walDir := filepath.Join(memberDir, "wal")
+	restored, snapshotter, err := takeRestoredSnapshot(snapDir, walDir)
 	if err != nil {
-		return fmt.Errorf("read the Raft snapshot in %s: %w", snapDir, err)
-	}
-	if err := os.Remove(filesIn(snapDir, ".snap")[0]); err != nil {
-		return err
+		return fmt.Errorf("read the Raft snapshot in %s: %w", memberDir, err)
 	}
 
-	walDir := filepath.Join(memberDir, "wal")
 	if err := replaceLog(walDir, snapshotter, restored); err != nil {
 		return fmt.Errorf("replace the write-ahead log in %s: %w", walDir, err)
 	}
@@ -63,6 +62,28 @@ func age(memberDir string, changes ...change) error {
 		return err
 	}
 	return backdate(append(filesIn(snapDir, ".snap"), filepath.Join(walDir, HistoryLogFile)))
+}
+
+// takeRestoredSnapshot returns the Raft snapshot that a restore has written, and removes its file. The snapshotter is nil if there
+// is no such file: from 3.8, etcd has only the log's record (saveWALAndSnap in etcdutl/snapshot/v3_snapshot.go).
+func takeRestoredSnapshot(snapDir, walDir string) (*raftpb.Snapshot, *snap.Snapshotter, error) {
+	if files := filesIn(snapDir, ".snap"); len(files) > 0 {
+		snapshotter := snap.New(zap.NewNop(), snapDir)
+		restored, err := snapshotter.Load()
+		if err != nil {
+			return nil, nil, err
+		}
+		return restored, snapshotter, os.Remove(files[0])
+	}
+
+	records, err := wal.ValidSnapshotEntries(zap.NewNop(), walDir)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(records) == 0 || records[len(records)-1].GetConfState() == nil {
+		return nil, nil, errors.New("neither a file nor the write-ahead log has one")
+	}
+	return &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{ConfState: records[len(records)-1].GetConfState()}}, nil, nil
 }
 
 // filesIn returns the paths of the files with an extension, the oldest first.

@@ -29,6 +29,13 @@ func TestMain(m *testing.M) {
 // agedCluster returns an aged cluster of one member, which is not started, and its directory "member".
 func agedCluster(t *testing.T, keys int) (*localetcd.Cluster, string) {
 	t.Helper()
+	cluster, dir := restoredCluster(t, keys)
+	NewWithT(t).Expect(ageing.AgeAndCompact(dir)).To(Succeed())
+	return cluster, dir
+}
+
+func restoredCluster(t *testing.T, keys int) (*localetcd.Cluster, string) {
+	t.Helper()
 	g := NewWithT(t)
 	file := filepath.Join(t.TempDir(), "snapshot.db")
 	g.Expect(dataset.Write(t.Context(), file, dataset.Spec{Keys: keys})).Error().NotTo(HaveOccurred())
@@ -40,9 +47,7 @@ func agedCluster(t *testing.T, keys int) (*localetcd.Cluster, string) {
 		SnapshotPath: file, OutputDataDir: m.Dir, Name: m.Name, PeerURLs: []string{m.PeerURL()}, InitialCluster: cluster.InitialCluster(),
 	})).To(Succeed())
 
-	dir := filepath.Join(m.Dir, "member")
-	g.Expect(ageing.AgeAndCompact(dir)).To(Succeed())
-	return cluster, dir
+	return cluster, filepath.Join(m.Dir, "member")
 }
 
 func TestAnAgedMemberServesItsKeysWithoutTheirHistory(t *testing.T) {
@@ -63,6 +68,26 @@ func TestAnAgedMemberServesItsKeysWithoutTheirHistory(t *testing.T) {
 		g.Expect(c.Get(ctx, dataset.DefaultPrefix, clientv3.WithPrefix())).To(HaveField("Count", BeEquivalentTo(keys)))
 		g.Expect(c.Get(ctx, "new", clientv3.WithRev(ageing.Revision-1))).Error().To(MatchError(rpctypes.ErrCompacted))
 	}
+}
+
+// From 3.8, etcdutl writes no snapshot file.
+func TestAMemberWithoutSnapshotFilesIsAged(t *testing.T) {
+	g := NewWithT(t)
+	cluster, dir := restoredCluster(t, 0)
+	files, err := filepath.Glob(dir + "/snap/*.snap")
+	g.Expect(err).NotTo(HaveOccurred())
+	g.Expect(os.Remove(files[0])).To(Succeed())
+
+	g.Expect(ageing.AgeAndCompact(dir)).To(Succeed())
+	g.Expect(filepath.Glob(dir + "/snap/*.snap")).To(BeEmpty())
+
+	g.Expect(cluster.Start()).To(Succeed())
+	c, err := client.New(cluster.Endpoints(), nil)
+	g.Expect(err).NotTo(HaveOccurred())
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	g.Expect(c.Put(ctx, "new", "")).To(HaveField("Header.RaftTerm", BeNumerically(">", ageing.Term)))
 }
 
 // etcd 3.5 reads its log from the beginning if it finds no snapshot file.

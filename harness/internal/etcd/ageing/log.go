@@ -47,9 +47,9 @@ func readIdentity(dir string) ([]byte, error) {
 // logWriter appends empty entries, like those with which a leader begins its term.
 type logWriter struct {
 	log         *wal.WAL
-	snapshotter *snap.Snapshotter
-	restored    *raftpb.Snapshot // has the members, in the format of the user's version of etcd
-	index       uint64           // the index of the last entry written
+	snapshotter *snap.Snapshotter // nil if the version of etcd has no snapshot files
+	restored    *raftpb.Snapshot  // has the members, in the format of the user's version of etcd
+	index       uint64            // the index of the last entry written
 }
 
 func (w *logWriter) writeHistory() error {
@@ -88,8 +88,10 @@ func (w *logWriter) appendEntries() error {
 // saveSnapshot writes the file and then the log's record, as SaveSnap in etcd's server/storage/storage.go does.
 func (w *logWriter) saveSnapshot() error {
 	at := &raftpb.SnapshotMetadata{Term: new(uint64(Term)), Index: new(w.index), ConfState: w.restored.GetMetadata().GetConfState()}
-	if err := w.snapshotter.SaveSnap(&raftpb.Snapshot{Metadata: at, Data: w.restored.GetData()}); err != nil {
-		return err
+	if w.snapshotter != nil {
+		if err := w.snapshotter.SaveSnap(&raftpb.Snapshot{Metadata: at, Data: w.restored.GetData()}); err != nil {
+			return err
+		}
 	}
 	return w.log.SaveSnapshot(&walpb.Snapshot{Term: at.Term, Index: at.Index, ConfState: at.ConfState})
 }

@@ -78,8 +78,8 @@ func restoreFailed(ev *harness.Evidence) bool {
 // unknownToTool matches the error of etcdctl and etcdutl for a flag or a subcommand that they lack.
 var unknownToTool = lazyregexp.New(`(?m)^Error: unknown (?:flag: |command ")([\w-]+)`)
 
-// removedFlag matches the server's flags of etcd 3.4 to 3.6 that 3.7 lacks: see config.go in etcdmain and embed of each.
-var removedFlag = lazyregexp.New(`^--(experimental-.*|proxy(-.*)?|discovery(-proxy)?|enable-v2|debug|log-output|log-package-levels)$`)
+// removedFlag matches the server's flags of etcd 3.4 to 3.7 that a later version lacks: see config.go in etcdmain and embed of each.
+var removedFlag = lazyregexp.New(`^--(experimental-.*|proxy(-.*)?|discovery(-proxy)?|enable-v2|debug|log-output|log-package-levels|max-snapshots|v2-deprecation)$`)
 
 // nodesMayHave reports whether the etcd of the user's nodes may have a flag that the drill's etcd refused. Before the recovery,
 // every flag comes from the nodes' files. A flag that the recovery added may be a typo.
