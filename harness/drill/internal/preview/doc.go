@@ -22,6 +22,7 @@
 //   - `cluster-flag`, `cluster-config`: etcd rejects a flag or a value.
 //   - `ignored`: A CronJob's limit is not enforced, or only the drill supplies its credentials.
 //   - `backup`: The cluster directory lacks a file of the backup job's unit.
+//   - `directory`: A machine of the runbook lacks the directory of --workdir.
 //   - `compose`: The cluster's Compose project cannot start as it is written.
 //   - `image`: An image of the cluster or of its CronJob is missing.
 //   - `mark`: A Markdown block does not run, or may need a flag or annotation.

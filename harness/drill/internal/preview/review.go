@@ -51,6 +51,7 @@ func Review(ctx context.Context, c *layout.Cluster, rb *runbook.Runbook, images 
 		r.runbook = rb
 		r.kind = rb.Preview()
 		r.summarizeRunbook()
+		r.checkWorkdirExists()
 		r.propose()
 	}
 	if r.etcd.Err != nil {

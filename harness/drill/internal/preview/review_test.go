@@ -95,6 +95,20 @@ curl -f https://lb.example.org/health
 	}
 }
 
+func TestAMissingWorkdirGetsAWarning(t *testing.T) {
+	withoutEngine(t)
+	enter(t, "-- book/run.sh --\ntrue\n-- cluster/all/srv/kv/notes --\n")
+	for _, tt := range []struct{ on, workdir, want string }{
+		{"each", "/srv/kv", ""},
+		{"each", "/srv/vk", "unless the image creates it, a host lacks the working directory /srv/vk: \n"},
+		{"", "/srv/kv", "unless the image creates it, the workstation lacks the working directory /srv/kv: \n"},
+	} {
+		if got := warnings(t, container.Options{}, "./cluster", "book/run.sh", runbook.Options{On: tt.on, Workdir: tt.workdir}); got != tt.want {
+			t.Errorf("--on %q --workdir %s: got %q, want %q", tt.on, tt.workdir, got, tt.want)
+		}
+	}
+}
+
 func TestSoundSamplesGetNoWarning(t *testing.T) {
 	withoutEngine(t)
 	for name, o := range map[string]runbook.Options{
