@@ -8,35 +8,7 @@ import (
 
 	"github.com/etcd-firedrill/firedrill/harness"
 	"github.com/etcd-firedrill/firedrill/harness/check"
-	"github.com/etcd-firedrill/firedrill/harness/text/hint"
-	"github.com/etcd-firedrill/firedrill/harness/text/words"
 )
-
-// resolveExpectedHosts replaces the user's host names in the required checks by the drill's, which the evidence has.
-func (p *plan) resolveExpectedHosts(Options) (err error) {
-	if !p.kind.manual {
-		return nil
-	}
-
-	var resolved check.Expectation
-	for _, promise := range p.scenario.Promises {
-		switch promise := promise.(type) {
-		case check.MembersAre:
-			if resolved.Members, err = p.resolveMembers(promise); err != nil {
-				return hint.ForOptions(err, "expect-members")
-			}
-		case check.CutAtSurvivor:
-			host := p.hostNamed(promise.Host)
-			if !slices.Contains(p.hosts, host) {
-				err := fmt.Errorf("the survivor %s is not a host with an etcd member", words.Quote(promise.Host))
-				return hint.ForOptions(hint.Add(err, "choose from %s", p.hostnames(p.hosts)), "expect-loss")
-			}
-			resolved.Loss = "survivor=" + host
-		}
-	}
-	p.scenario.Promises, err = resolved.Of(p.scenario.Promises)
-	return err
-}
 
 // resolveMembers returns the drill's names of the expected members, or nil if the check has these already.
 func (p *plan) resolveMembers(c check.MembersAre) (hosts []string, _ error) {
